@@ -4,7 +4,6 @@ import com.google.common.reflect.Reflection;
 import io.roster.core.machine.Part;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.routing.WorkerFinder;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.query.ExportAccess;
@@ -16,9 +15,7 @@ import io.roster.node.fleet.internal.query.WorkerInspector;
 import io.roster.node.fleet.internal.query.WorkerSearch;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.worker.WorkerType;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 
 /**
  * Creates the layers of a fleet from the bottom up, and puts the API on top. A part that calls one
@@ -126,31 +123,34 @@ final class FleetAssembly {
   }
 
   /** What the loop does in each tick, in this order. */
-  private List<Runnable> steps() {
+  private void tick() {
     var loop = base.loop;
-    BooleanSupplier mayJoin = () -> !base.refusal.isDone() && !base.standIn.isActive();
-    return List.of(
-        ShardLoop.onlyIf(mayJoin, () -> events.peers.tick(loop.nowNanos())),
-        ShardLoop.onlyIf(base.memory::isPresent, base.partitions::tick),
-        base.guestLane::tick,
-        base.store::tick,
-        () -> loop.hurryIf(base.node.tick()),
-        () -> loop.hurryIf(base.names.tick()),
-        () -> delivery.handlers.tick(loop.nowNanos()),
-        events.drain::tick,
-        base.freeze::tick,
-        base.outage::tick,
-        events.standing::tick,
-        ShardLoop.onlyIf(base.limits::canStore, () -> delivery.alarms.tick(base.types)),
-        ShardLoop.onlyIf(base.limits::canStore, () -> audit.tick(loop.nowNanos())),
-        delivery.jobs::tick,
-        () ->
-            base.heap.relieve(
-                base.system, delivery.alarms::withoutTurn, base.storage.partitions().localBytes()));
+    if (!base.refusal.isDone() && !base.standIn.isActive()) {
+      events.peers.tick(loop.nowNanos());
+    }
+    if (base.memory.isPresent()) {
+      base.partitions.tick();
+    }
+    base.guestLane.tick();
+    base.store.tick();
+    loop.hurryIf(base.node.tick());
+    loop.hurryIf(base.names.tick());
+    delivery.handlers.tick(loop.nowNanos());
+    events.drain.tick();
+    base.freeze.tick();
+    base.outage.tick();
+    events.standing.tick();
+    if (base.limits.canStore()) {
+      delivery.alarms.tick(base.types);
+      audit.tick(loop.nowNanos());
+    }
+    delivery.jobs.tick();
+    base.heap.relieve(
+        base.system, delivery.alarms::withoutTurn, base.storage.partitions().localBytes());
   }
 
   NodeFleet start() {
-    base.loop.start(steps(), base.node::reviewAll);
+    base.loop.start(this::tick, base.node::reviewAll);
     // Otherwise the first workers that move here would wait while its codec is built.
     base.loop.execute(() -> Reflection.initialize(Mail.class));
 

@@ -8,7 +8,6 @@ import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RestingLoopTest {
@@ -22,11 +21,10 @@ class RestingLoopTest {
       var _ = system.extension(Part.Schedulers.class, () -> _ -> new SimScheduler(simulation));
       var loop = new ShardLoop(system.node(), Part.start(system, "workers"));
       loop.start(
-          List.of(
-              () -> ticks++,
-              () -> {
-                var _ = loop.restIf(isIdle);
-              }),
+          () -> {
+            ticks++;
+            var _ = loop.restIf(isIdle);
+          },
           () -> {});
 
       for (int i = 0; i < 2; i++) {

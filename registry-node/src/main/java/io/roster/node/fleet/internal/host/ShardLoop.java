@@ -6,8 +6,6 @@ import io.roster.core.time.Timers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * Runs the tasks and ticks of the shards on the part "workers". Messages to workers do not pass
@@ -26,7 +24,7 @@ public final class ShardLoop {
   private final Part part;
 
   // Confined to the part.
-  private List<Runnable> steps = List.of();
+  private Runnable steps = () -> {};
   private boolean isTickDue;
   private boolean isBusy;
   private boolean isResting;
@@ -56,7 +54,7 @@ public final class ShardLoop {
   }
 
   /** Precedes the first task. Each tick runs the {@code steps}, also after a crash of the part. */
-  public void start(List<Runnable> steps, Runnable afterCrash) {
+  public void start(Runnable steps, Runnable afterCrash) {
     this.steps = steps;
     part.onRestart(
         () -> {
@@ -91,7 +89,7 @@ public final class ShardLoop {
     isTickDue = false;
     var _ = timer.cancel();
     isBusy = false;
-    steps.forEach(Runnable::run);
+    steps.run();
     timer = part.after(isBusy ? BUSY_TICK : isResting ? RESTING_TICK : TICK, this::tickSoon);
   }
 
@@ -108,13 +106,5 @@ public final class ShardLoop {
     activeNanos = isIdle ? activeNanos : nowNanos();
     isResting = nowNanos() - activeNanos >= ALERT_NANOS;
     return isResting;
-  }
-
-  public static Runnable onlyIf(BooleanSupplier condition, Runnable step) {
-    return () -> {
-      if (condition.getAsBoolean()) {
-        step.run();
-      }
-    };
   }
 }
