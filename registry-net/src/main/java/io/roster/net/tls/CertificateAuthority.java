@@ -1,11 +1,11 @@
 package io.roster.net.tls;
 
+import io.roster.net.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -96,9 +96,11 @@ public final class CertificateAuthority {
       var store = KeyStore.getInstance(folder.resolve(STORE).toFile(), PASSWORD.toCharArray());
       var key = store.getKey(alias, PASSWORD.toCharArray());
       privateFolder(target);
-      replace(target.resolve(Certificates.KEY), pem("PRIVATE KEY", key.getEncoded()));
-      replace(target.resolve(Certificates.CERTIFICATE), pem(store.getCertificate(alias)));
-      replace(target.resolve(Certificates.AUTHORITY), pem(store.getCertificate(ALIAS)));
+      PrivateFiles.replace(target.resolve(Certificates.KEY), pem("PRIVATE KEY", key.getEncoded()));
+      PrivateFiles.replace(
+          target.resolve(Certificates.CERTIFICATE), pem(store.getCertificate(alias)));
+      PrivateFiles.replace(
+          target.resolve(Certificates.AUTHORITY), pem(store.getCertificate(ALIAS)));
       store.deleteEntry(alias);
       try (var out = Files.newOutputStream(folder.resolve(STORE))) {
         store.store(out, PASSWORD.toCharArray());
@@ -145,28 +147,14 @@ public final class CertificateAuthority {
     }
   }
 
-  private static String pem(Certificate certificate) throws GeneralSecurityException {
+  private static byte[] pem(Certificate certificate) throws GeneralSecurityException {
     return pem("CERTIFICATE", certificate.getEncoded());
   }
 
-  private static String pem(String label, byte[] der) {
+  private static byte[] pem(String label, byte[] der) {
     var lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-    return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
-  }
-
-  /*
-   * Replaces the file atomically.
-   */
-  private static void replace(Path file, String text) throws IOException {
-    var fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
-    if (isPosix(file)) {
-      Files.createFile(
-          fresh,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    }
-    Files.writeString(fresh, text);
-    Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    String text = "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static void privateFolder(Path folder) throws IOException {

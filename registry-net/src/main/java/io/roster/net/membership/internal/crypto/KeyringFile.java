@@ -1,12 +1,13 @@
 package io.roster.net.membership.internal.crypto;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -32,15 +33,9 @@ public record KeyringFile(Path file) {
   /** Replaces the file atomically and returns whether that succeeded. */
   boolean write(Keyring keyring) {
     try {
-      var directory = Files.createDirectories(file.toAbsolutePath().getParent());
-      var next = file.resolveSibling(file.getFileName() + ".next");
-      Files.deleteIfExists(next);
-      if (Files.getFileStore(directory).supportsFileAttributeView(PosixFileAttributeView.class)) {
-        var ownerOnly = PosixFilePermissions.fromString("rw-------");
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(ownerOnly));
-      }
-      Files.write(next, keyring.keys().stream().map(GossipKey::encoded).toList());
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Files.createDirectories(file.toAbsolutePath().getParent());
+      String text = keyring.keys().stream().map(it -> it.encoded() + "\n").collect(joining());
+      PrivateFiles.replace(file, text.getBytes(UTF_8));
       return true;
     } catch (IOException e) {
       LOG.warn("cannot write {}: {}", file, e.toString());

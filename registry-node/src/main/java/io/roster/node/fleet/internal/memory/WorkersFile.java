@@ -8,13 +8,13 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.DiskTask;
+import io.roster.net.internal.PrivateFiles;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.fleet.DesiredEntry;
 import io.roster.proto.fleet.DesiredStatus;
 import io.roster.proto.fleet.FleetFrame;
 import io.roster.proto.memory.wire.MemoryDeclaration;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -214,16 +214,10 @@ public final class WorkersFile {
         .build();
   }
 
-  /** A power failure leaves the old or the new contents. */
+  /** The arguments of workers may be confidential. */
   private static void replace(Path file, ByteString contents) {
     try {
-      // Only the owner can read a temporary file. Arguments may be confidential.
-      Path next = Files.createTempFile(file.toAbsolutePath().getParent(), "workers-", ".next");
-      try (var out = new FileOutputStream(next.toFile())) {
-        contents.writeTo(out);
-        out.getChannel().force(true);
-      }
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      PrivateFiles.replace(file, contents.toByteArray());
     } catch (IOException e) {
       LOG.warn("cannot write {}: {}", file, e.toString());
     }
