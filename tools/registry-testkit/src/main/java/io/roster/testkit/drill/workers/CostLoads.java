@@ -7,7 +7,7 @@ import com.google.common.math.Quantiles;
 import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.server.CallResult;
 import io.roster.testkit.drill.Poll;
-import io.roster.testkit.drill.internal.Task;
+import io.roster.testkit.drill.internal.DrillTask;
 import io.roster.testkit.overload.LoadWorker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class CostLoads {
     private final List<Double> millis = new ArrayList<>();
     private final List<Long> logBytes = new ArrayList<>();
 
-    void measure(Task task) throws InterruptedException {
+    void measure(DrillTask task) throws InterruptedException {
       long log = stage.store.logBytes();
       millis.add(millisOf(task));
       logBytes.add(stage.store.logBytes() - log);
@@ -203,7 +203,7 @@ final class CostLoads {
     return median(millis);
   }
 
-  private static double millisOf(Task task) throws InterruptedException {
+  private static double millisOf(DrillTask task) throws InterruptedException {
     long start = System.nanoTime();
     task.run();
     return (System.nanoTime() - start) / 1e6;

@@ -1,7 +1,7 @@
 package io.roster.testkit.drill.workers;
 
 import io.roster.testkit.cluster.JvmNode;
-import io.roster.testkit.drill.internal.Task;
+import io.roster.testkit.drill.internal.DrillTask;
 import io.roster.testkit.drill.internal.workers.CpuTimes;
 import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.drill.workers.Step.Kind;
@@ -60,7 +60,7 @@ final class Nemesis {
   }
 
   /** Starts the traffic, and lets it run without a fault. */
-  void warmUp(Task traffic) throws InterruptedException {
+  void warmUp(DrillTask traffic) throws InterruptedException {
     step(Kind.WARM_UP, "clients begin to write");
     traffic.run();
     Thread.sleep(WARM_UP);

@@ -7,8 +7,8 @@ import io.roster.net.client.RosterClient;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.AgentInput;
 import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.drill.internal.DrillTask;
 import io.roster.testkit.drill.internal.LeaseStage;
-import io.roster.testkit.drill.internal.Task;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -80,7 +80,7 @@ public final class LeaseUsers {
     }
   }
 
-  private static void spawn(Task task) {
+  private static void spawn(DrillTask task) {
     Thread.startVirtualThread(
         () -> {
           try {

@@ -12,7 +12,7 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.internal.LocalNodes;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.NodeReplies;
-import io.roster.testkit.drill.internal.Task;
+import io.roster.testkit.drill.internal.DrillTask;
 import io.roster.testkit.journal.Filler;
 import io.roster.testkit.journal.Journal;
 import io.roster.testkit.journal.JournalModule;
@@ -195,7 +195,7 @@ public final class WorkerCluster implements AutoCloseable {
   }
 
   /** Repeats a check while it throws {@link NotYet}. */
-  private static void await(Task check) throws InterruptedException {
+  private static void await(DrillTask check) throws InterruptedException {
     long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
     while (true) {
       try {

@@ -2,6 +2,6 @@ package io.roster.testkit.drill.internal;
 
 /** A {@link Runnable} that may wait. */
 @FunctionalInterface
-public interface Task {
+public interface DrillTask {
   void run() throws InterruptedException;
 }
