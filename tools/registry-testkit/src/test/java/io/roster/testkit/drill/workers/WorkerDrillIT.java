@@ -59,6 +59,7 @@ class WorkerDrillIT {
   }
 
   @Test
+  @Tag("alone")
   @Timeout(600)
   @Requires({Requirement.NETNS, Requirement.POSTGRES})
   void workers_in_postgresql_have_one_history_through_all_faults() throws Exception {
