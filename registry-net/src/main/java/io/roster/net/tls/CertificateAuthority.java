@@ -1,6 +1,7 @@
 package io.roster.net.tls;
 
 import io.roster.net.internal.PrivateFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * A certificate authority for development. It issues the files that {@link Certificates} reads. It
@@ -55,13 +57,15 @@ public final class CertificateAuthority {
     var authority = new CertificateAuthority(folder);
     if (!Files.exists(folder.resolve(STORE))) {
       privateFolder(folder);
-      authority.keytool(
-          ALIAS,
-          AUTHORITY_DAYS,
-          "-dname",
-          "CN=Roster development authority",
-          "-ext",
-          "bc:critical=ca:true");
+      PrivateFiles.replace(
+          folder.resolve(STORE),
+          authority.storeWithKey(
+              ALIAS,
+              AUTHORITY_DAYS,
+              "-dname",
+              "CN=Roster development authority",
+              "-ext",
+              "bc:critical=ca:true"));
     }
     return authority;
   }
@@ -80,20 +84,22 @@ public final class CertificateAuthority {
       throw new IllegalArgumentException(
           "expected a name of 1 to 63 letters, digits, '.', '_' or '-', got: \"" + name + "\"");
     }
-    var alias = "issued-" + System.nanoTime();
-    keytool(
-        alias,
-        CERTIFICATE_DAYS,
-        "-dname",
-        "CN=" + name,
-        "-signer",
-        ALIAS,
-        "-startdate",
-        "-" + ageDays + "d",
-        "-ext",
-        "eku=" + role.usage);
+    var alias = "issued";
+    byte[] withKey =
+        storeWithKey(
+            alias,
+            CERTIFICATE_DAYS,
+            "-dname",
+            "CN=" + name,
+            "-signer",
+            ALIAS,
+            "-startdate",
+            "-" + ageDays + "d",
+            "-ext",
+            "eku=" + role.usage);
     try {
-      var store = KeyStore.getInstance(folder.resolve(STORE).toFile(), PASSWORD.toCharArray());
+      var store = KeyStore.getInstance("PKCS12");
+      store.load(new ByteArrayInputStream(withKey), PASSWORD.toCharArray());
       var key = store.getKey(alias, PASSWORD.toCharArray());
       privateFolder(target);
       PrivateFiles.replace(target.resolve(Certificates.KEY), pem("PRIVATE KEY", key.getEncoded()));
@@ -101,16 +107,30 @@ public final class CertificateAuthority {
           target.resolve(Certificates.CERTIFICATE), pem(store.getCertificate(alias)));
       PrivateFiles.replace(
           target.resolve(Certificates.AUTHORITY), pem(store.getCertificate(ALIAS)));
-      store.deleteEntry(alias);
-      try (var out = Files.newOutputStream(folder.resolve(STORE))) {
-        store.store(out, PASSWORD.toCharArray());
-      }
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot read " + folder.resolve(STORE), e);
     }
   }
 
-  private void keytool(String alias, int days, String... more) throws IOException {
+  /**
+   * Returns a copy of the key store with one more key. {@code keytool} writes in place, so a crash
+   * or a full disk would destroy the original.
+   */
+  private byte[] storeWithKey(String alias, int days, String... more) throws IOException {
+    var copy = folder.resolve(STORE + "-" + UUID.randomUUID());
+    try {
+      if (Files.exists(folder.resolve(STORE))) {
+        Files.copy(folder.resolve(STORE), copy);
+      }
+      keytool(copy, alias, days, more);
+      return Files.readAllBytes(copy);
+    } finally {
+      Files.deleteIfExists(copy);
+    }
+  }
+
+  private static void keytool(Path store, String alias, int days, String... more)
+      throws IOException {
     var command =
         new ArrayList<>(
             List.of(
@@ -130,7 +150,7 @@ public final class CertificateAuthority {
                 "-validity",
                 String.valueOf(days),
                 "-keystore",
-                folder.resolve(STORE).toString(),
+                store.toString(),
                 "-storepass",
                 PASSWORD));
     command.addAll(List.of(more));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -26,6 +27,18 @@ class CertificatesTest {
   @BeforeEach
   void createAuthority() throws IOException {
     authority = CertificateAuthority.in(folder.resolve("authority"));
+  }
+
+  @Test
+  void issuing_never_writes_to_the_key_store_of_the_authority() throws Exception {
+    var store = folder.resolve("authority/authority.p12");
+    var before = FileTime.fromMillis(0);
+    Files.setLastModifiedTime(store, before);
+
+    issued("a", Role.NODE);
+
+    assertThat(Files.getLastModifiedTime(store)).isEqualTo(before);
+    assertThat(folder.resolve("authority").toFile().list()).containsExactly("authority.p12");
   }
 
   @Test
