@@ -161,7 +161,8 @@ class PartsIT {
 
   @Test
   void the_node_logs_the_reason_and_stops_when_the_supervisor_exits() throws Exception {
-    try (var node = RosterNode.start(FixedPorts.loopback("a"), new CounterModule());
+    var options = FixedPorts.loopback("a").withStopTimeout(TIMEOUT);
+    try (var node = RosterNode.start(options, new CounterModule());
         var log = new LogLines(RosterNode.class);
         var warnings = new LogLines(NodeStopper.class)) {
       var _ = use(node, "busy");

@@ -39,7 +39,8 @@ class ReplacedNodeIT {
   @Test
   void a_replaced_node_stops_and_notifies_the_application() throws Exception {
     var other = start("b");
-    var first = start(FixedPorts.loopback("a").withSeeds(List.of(seed(other))));
+    var options = FixedPorts.loopback("a").withStopTimeout(TIMEOUT);
+    var first = start(options.withSeeds(List.of(seed(other))));
     assertThat(first.awaitReady(TIMEOUT)).as(first.view().readiness().failing()).isTrue();
     var server = new ExitRecorder(new CompletableFuture<>(), first);
     first.system().start(server);
