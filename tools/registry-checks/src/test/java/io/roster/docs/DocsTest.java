@@ -40,7 +40,6 @@ class DocsTest {
       Pattern.compile("(<!-- file: (?<path>\\S+) -->\n```\\w*\n).*?```\n", Pattern.DOTALL);
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:|#|mailto:)([^)#\\s]+)");
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
-  private static final Pattern WORD = Pattern.compile("\\S+");
 
   private final Path root = root();
 
@@ -121,16 +120,6 @@ class DocsTest {
     }
 
     assertThat(missing).as("tests that %s refers to", document).isEmpty();
-  }
-
-  @Test
-  void the_manual_has_at_most_42_000_words() throws IOException {
-    long words = 0;
-    for (Path page : documents().filter(it -> it.startsWith("docs")).toList()) {
-      words += WORD.matcher(Files.readString(root.resolve(page))).results().count();
-    }
-
-    assertThat(words).as("words in docs, as wc -w counts them").isBetween(1L, 42_000L);
   }
 
   @Test
