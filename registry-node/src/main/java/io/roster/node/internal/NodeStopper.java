@@ -5,7 +5,7 @@ import com.google.common.collect.Comparators;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.logged.internal.handover.Handover;
+import io.roster.node.raftregistry.internal.handover.Handover;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

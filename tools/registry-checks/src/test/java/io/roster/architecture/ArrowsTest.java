@@ -226,7 +226,7 @@ class ArrowsTest {
           "locks",
           "toolbox",
           "leases",
-          "logged",
+          "raftregistry",
           "fleet",
           "hazelcast",
           "http",

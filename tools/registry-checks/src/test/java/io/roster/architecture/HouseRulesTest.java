@@ -79,7 +79,7 @@ class HouseRulesTest {
               "io.roster.node.leases.internal.protocol",
               "io.roster.node.log.internal.message",
               "io.roster.node.log.internal.protocol",
-              "io.roster.node.logged.internal.state",
+              "io.roster.node.raftregistry.internal.state",
               "io.roster.node.names.claim",
               "io.roster.node.names.internal",
               "io.roster.node.names.internal.conflict",

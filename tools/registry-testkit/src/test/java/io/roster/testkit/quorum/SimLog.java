@@ -16,10 +16,10 @@ import io.roster.node.log.internal.host.LogPart;
 import io.roster.node.log.internal.message.LogMessage.Pledge;
 import io.roster.node.log.internal.voter.VoterContext;
 import io.roster.node.log.wire.LogCodec;
-import io.roster.node.logged.internal.LoggedRegistry;
-import io.roster.node.logged.internal.state.RegistryState;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.raftregistry.internal.RaftRegistry;
+import io.roster.node.raftregistry.internal.state.RegistryState;
 import io.roster.testkit.raft.HookedFolder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The host of one simulated node's {@link LoggedRegistry} and {@link LogPart}. */
+/** The host of one simulated node's {@link RaftRegistry} and {@link LogPart}. */
 final class SimLog implements Transport {
 
-  final LoggedRegistry registry;
+  final RaftRegistry registry;
 
   /** Runs before each sync of the disk. */
   Runnable beforeSync = () -> {};
@@ -62,13 +62,13 @@ final class SimLog implements Transport {
             cluster.simulation.fork(),
             cluster.limits.of(1 << 15, 30));
     var setup =
-        new LoggedRegistry.Setup(
+        new RaftRegistry.Setup(
             node.id,
             node.voters,
             node.clock,
             new NameBudget(node.id, ports.part(), 1L << 32),
             view -> part = new LogPart(context, this, ports.part(), view));
-    registry = new LoggedRegistry(setup, ports);
+    registry = new RaftRegistry(setup, ports);
     frames = registry.start((_, _) -> {});
     registry.setStarting(true);
   }

@@ -1,5 +1,0 @@
-/** Runs names, locks and leases on the voters' log. */
-@NullMarked
-package io.roster.node.logged.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,435 @@
+package io.roster.node.raftregistry.internal.handover;
+
+import static io.roster.node.quorum.internal.protocol.HandoverStage.AWAITS_LOG;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.DEFAULT_MODE;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.EMPTY;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.IMPORTS_OWN;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.ON_LOG;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.supervisor.NodeCondition;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.ReleasedPeers;
+import io.roster.net.wire.WireException;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.leases.internal.LeaseEngine;
+import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.file.LogFile;
+import io.roster.node.log.internal.file.LogFolder;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.quorum.internal.Tenure;
+import io.roster.node.quorum.internal.protocol.HandoverStage;
+import io.roster.node.quorum.wire.HandoverCodec;
+import io.roster.node.quorum.wire.VoterFrame;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides when a node moves to the voters' log, which it never leaves. It runs on the names thread.
+ * {@code docs/contributors/internals/raft-registry.md} specifies it.
+ */
+public final class Handover implements NameEngine {
+  private static final Logger LOG = Loggers.of(Handover.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  private final Node node;
+  private final Ports ports;
+  private final NameTable table;
+  private final NamesSwitch names;
+  private final Tenure configured;
+  private final PeerStages peers = new PeerStages();
+  private final CompletableFuture<String> refusal = new CompletableFuture<>();
+  private volatile HandoverStage stage;
+  private volatile Transport.FrameListener frames = (_, _) -> {};
+  private volatile @Nullable LogSide side;
+  private volatile @Nullable LeasesSwitch leases;
+  private @Nullable NodeImport running;
+  private NamesInput.@Nullable QuorumHeld held;
+  private boolean hasEverHeld;
+  private boolean hasMetDefaultMode;
+  private Consumer<HandoverStage> onStage = _ -> {};
+
+  record Node(
+      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {}
+
+  private Handover(Node node, Ports ports, NameTable table) {
+    this.node = node;
+    this.ports = ports;
+    this.table = table;
+    names = new NamesSwitch(table, ports.part(), ports.effects());
+    configured = Tenure.of(node.system);
+    stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
+    var _ =
+        node.system.extension(
+            LeaseEngine.Choice.class, () -> new LeaseEngine.Choice(this::startLeases));
+  }
+
+  /** Call it before the names start. */
+  public static void install(
+      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {
+    if (options.quorumVoters().isEmpty() && folder.filter(LogFile::retire).isPresent()) {
+      LOG.warn(
+          "{}: has no --quorum, so it has retired the log in {}",
+          system.node(),
+          folder.get().path());
+    }
+    var node = new Node(system, transport, options, folder);
+    var _ =
+        system.extension(
+            Choice.class, () -> new Choice((ports, table) -> new Handover(node, ports, table)));
+  }
+
+  /** Call it after the names of a node have started. */
+  public static Handover of(ProcessSystem system) {
+    return (Handover) LeasedNames.of(system).engine();
+  }
+
+  @Override
+  public Transport.FrameListener start(Transport.FrameListener next) {
+    frames = next;
+    if (configured.isEnabled()) {
+      var _ = startLog(configured);
+    } else {
+      ports.part().execute(names::start);
+    }
+    return this::receive;
+  }
+
+  private LeaseEngine.Front startLeases(LeaseEngine.Ports ofLeases, LeaseEngine.DefaultMode first) {
+    var started = new LeasesSwitch(ofLeases, first, ports.part(), this::mayServe);
+    if (!configured.isEnabled()) {
+      started.thread.execute(started.inputs::start);
+    }
+    leases = started;
+    return started;
+  }
+
+  /** The default mode would grant the names of a used log again, and deny its leases. */
+  private boolean mayServe() {
+    return !configured.isEnabled()
+        || (configured.isHeld() && (stage != DEFAULT_MODE || status().isCertainlyUnused()));
+  }
+
+  private LogStatus status() {
+    return requireNonNull(side).log().status();
+  }
+
+  private LogSide startLog(Tenure tenure) {
+    var started = new LogSide(node, tenure, ports, table, this);
+    side = started;
+    frames = started.start(frames);
+    ports.part().execute(this::tick);
+    return started;
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    if (ReleasedPeers.isQuorumFrame(frame.payload())) {
+      ports.part().execute(() -> metOlder(from));
+    } else if (VoterFrame.HANDOVER.matches(frame.payload())) {
+      try {
+        HandoverCodec.Progress progress = HandoverCodec.decode(frame.payload());
+        ports.part().execute(() -> heard(from, progress));
+      } catch (WireException e) {
+        LOG.warn("node {}: {}", from, e.getMessage());
+      }
+    } else {
+      frames.onFrame(from, frame);
+    }
+  }
+
+  /** One forgotten node must not stop a cluster that already works. */
+  private void metOlder(NodeId peer) {
+    if (configured.isEnabled() && stage != ON_LOG) {
+      peers.older.add(peer);
+      if (!hasEverHeld && configured.voters().contains(peer.name())) {
+        refusal.complete(
+            "voter "
+                + peer.name()
+                + " has an older release, which keeps no log. To upgrade a cluster with voters, run roster"
+                + " export --freeze if it has the memory store, stop all nodes, wait for the longest time to"
+                + " live in use, start the new version, and run roster import");
+      }
+    }
+  }
+
+  private void heard(NodeId from, HandoverCodec.Progress progress) {
+    if (side == null && DEFAULT_MODE.isBefore(progress.stage())) {
+      LOG.warn(
+          "{}: has no --quorum, and follows the voters {} until it stops",
+          node.system.node(),
+          progress.voters());
+      LogSide adopted = startLog(Tenure.adopted(node.system, progress.voters()));
+      var _ = adopted.view().apart();
+      peers.members.forEach(it -> adopted.registry.handle(new NamesInput.MemberUp(it)));
+    }
+    if (side != null && stage != ON_LOG) {
+      peers.heard(from, progress.stage());
+      review();
+    } else if (progress.stage() != ON_LOG) {
+      announce(from);
+    }
+  }
+
+  @Override
+  public void handle(NamesInput input) {
+    if (input instanceof NamesInput.LinkUp(NodeId peer)) {
+      announce(peer);
+    } else if (input instanceof NamesInput.Received(NodeId from, NamesMessage.Digest _)) {
+      metDefaultMode(from);
+    }
+    if (stage == ON_LOG) {
+      toLog(input);
+    } else if (follow(input)) {
+      names.handle(input);
+    }
+  }
+
+  /** Returns whether the name table needs the input too. */
+  private boolean follow(NamesInput input) {
+    switch (input) {
+      case NamesInput.LinkUp(NodeId peer) -> peers.linked.add(peer);
+      case NamesInput.LinkDown(NodeId peer) -> peers.linked.remove(peer);
+      case NamesInput.MemberUp(NodeId member) -> {
+        peers.members.add(member);
+        toLog(input);
+      }
+      case NamesInput.MemberDown(NodeId member) -> {
+        peers.members.remove(member);
+        toLog(input);
+      }
+      case NamesInput.Received(_, NamesMessage.Digest _) -> toLog(input);
+      case NamesInput.Received(_, NamesMessage.OfLog _) -> {
+        toLog(input);
+        return false;
+      }
+      case NamesInput.Register it
+          when isInDefaultMode()
+              && !mayServe()
+              && !requireNonNull(leases).isProcessOfLease(it.pid()) -> {
+        names.refuse(it, NodeCondition.NO_QUORUM);
+        return false;
+      }
+      case NamesInput.QuorumHeld it -> {
+        held = it;
+        hasEverHeld = true;
+        if (!stage.hasNothingToImport()) {
+          table.table().doubts.renewed(it.untilNanos(), it.otherHolders());
+        }
+        ports.part().execute(this::review);
+      }
+      case NamesInput.QuorumLost() -> {
+        held = null;
+        table.table().doubts.quorumLost();
+        Optional.ofNullable(running).ifPresent(NodeImport::quorumLost);
+      }
+      default -> {}
+    }
+    return true;
+  }
+
+  private void toLog(NamesInput input) {
+    if (side != null) {
+      side.registry.handle(input);
+    }
+  }
+
+  private void metDefaultMode(NodeId peer) {
+    if (stage == ON_LOG) {
+      announce(peer);
+    } else if (stage == EMPTY && !peers.older.contains(peer)) {
+      hasMetDefaultMode = true;
+      review();
+    }
+  }
+
+  /**
+   * The first voter to restart has no majority to ask, but it serves nothing without the quorum.
+   */
+  private void joinDefaultMode(LeasesSwitch ofLeases) {
+    NodeName self = node.system.node().name();
+    boolean hasReadDisk =
+        !configured.voters().contains(self) || status().copies().containsKey(self);
+    if (hasReadDisk && (!hasEverHeld || status().isCertainlyUnused())) {
+      LOG.info(
+          "{}: decides names without the voters until all nodes have --quorum", node.system.node());
+      var _ = requireNonNull(side).view().apart();
+      enter(DEFAULT_MODE);
+      names.start();
+      ofLeases.inputs.start();
+    }
+  }
+
+  private boolean hasLogBegun() {
+    return requireNonNull(side).view().isUsed()
+        || status().isUsed()
+        || peers.anyHasReached(AWAITS_LOG);
+  }
+
+  private void tick() {
+    if (stage != ON_LOG) {
+      ports.part().after(TICK, this::tick);
+      peers.linked.forEach(this::announce);
+      String reason = EngineSwitch.MOVING + obstacle();
+      names.failLate(ports.part().nowNanos(), reason);
+      Optional.ofNullable(leases)
+          .ifPresent(it -> it.thread.execute(() -> it.inputs.failLate(reason)));
+      review();
+    }
+  }
+
+  private String obstacle() {
+    if (status().leader().isEmpty()) {
+      return ", but " + status().obstacle();
+    }
+    List<NodeName> slowest = peers.slowest();
+    return slowest.isEmpty() || stage == IMPORTS_OWN ? "" : ", and waits for " + slowest;
+  }
+
+  void review() {
+    LeasesSwitch ofLeases = leases;
+    if (stage == ON_LOG || ofLeases == null) {
+      return;
+    }
+    LogSide log = requireNonNull(side);
+    boolean holds = held != null && ports.part().nowNanos() < held.untilNanos();
+    // A voter is silent after its start, so it has met the others before it holds the quorum.
+    boolean mayBegin = holds && configured.voters().contains(node.system.node().name());
+    peers.forgetGone(it -> held == null || held.otherHolders().contains(it));
+    if (stage == EMPTY && hasLogBegun()) {
+      enter(AWAITS_LOG);
+    }
+    if (stage == EMPTY && hasMetDefaultMode) {
+      joinDefaultMode(ofLeases);
+    } else if (stage.hasNothingToImport()) {
+      if (peers.maySkipImport(mayBegin, log.view().isUsed())) {
+        moveToLog(log, ofLeases);
+      }
+    } else if (stage == DEFAULT_MODE) {
+      if (hasLogBegun()
+          || !configured.isEnabled()
+          || (mayBegin && peers.allHaveVoters() && status().leader().isPresent())) {
+        stopDefaultMode(log, ofLeases);
+      }
+    } else if (running != null) {
+      HandoverStage reached = running.proceed(holds);
+      if (reached == ON_LOG) {
+        running.finish(ofLeases, ports.effects());
+        running = null;
+        LOG.info("{}: has moved its names and leases to the voters' log", node.system.node());
+        moveToLog(log, ofLeases);
+      } else if (reached != stage) {
+        enter(reached);
+      }
+    }
+  }
+
+  /** The leases stop first, because they change the name table. */
+  private void stopDefaultMode(LogSide log, LeasesSwitch ofLeases) {
+    enter(IMPORTS_OWN);
+    Consumer<LeasesSwitch.Remains> stopNames =
+        remains -> {
+          names.stop(remains.processes());
+          running =
+              new NodeImport(
+                  new ImportCommands(node.system.node(), table.table(), remains),
+                  log,
+                  peers,
+                  this::review);
+          review();
+        };
+    ofLeases.thread.execute(
+        () -> {
+          LeasesSwitch.Remains remains = ofLeases.stop();
+          ports.part().execute(() -> stopNames.accept(remains));
+        });
+  }
+
+  private void moveToLog(LogSide log, LeasesSwitch ofLeases) {
+    enter(ON_LOG);
+    Optional.ofNullable(held).ifPresent(this::toLog);
+    names.continueOn(this::toLog);
+    ofLeases.continueOn(log.registry);
+  }
+
+  private void enter(HandoverStage next) {
+    stage = next;
+    onStage.accept(next);
+    peers.linked.forEach(this::announce);
+  }
+
+  private void announce(NodeId to) {
+    if (side != null && VoterFrame.isReadBy(to.name(), node.transport)) {
+      ByteString bytes =
+          HandoverCodec.encode(new HandoverCodec.Progress(stage, side.tenure.voters()));
+      var _ = node.transport.send(to.name(), Lane.control(), new Frame(Feature.NAMES, bytes));
+    }
+  }
+
+  /** Adds a listener for the present stage and all later ones. Thread-safe. */
+  public void onStage(Consumer<HandoverStage> listener) {
+    ports
+        .part()
+        .execute(
+            () -> {
+              onStage = onStage.andThen(listener);
+              listener.accept(stage);
+            });
+  }
+
+  @Override
+  public boolean isInDefaultMode() {
+    return stage == DEFAULT_MODE;
+  }
+
+  @Override
+  public void catchUp(Duration timeout, Consumer<Boolean> then) {
+    if (stage == ON_LOG) {
+      requireNonNull(side).registry.catchUp(timeout, then);
+    } else {
+      ports.part().execute(() -> then.accept(false));
+    }
+  }
+
+  /** While it is starting, a node that leads the voters lets no lease expire. Thread-safe. */
+  public void setStarting(boolean isStarting) {
+    Optional.ofNullable(side).ifPresent(it -> it.registry.setStarting(isStarting));
+  }
+
+  /** Empty while no log decides. Thread-safe. */
+  public Optional<LogStatus> logStatus() {
+    return Optional.ofNullable(side).filter(_ -> !isInDefaultMode()).map(it -> it.log().status());
+  }
+
+  /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
+  public CompletableFuture<Boolean> leave() {
+    LogSide log = side;
+    if (log == null) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return configured.isEnabled()
+        ? log.registry.leave()
+        : log.tenure.leave().thenCompose(_ -> log.registry.leave());
+  }
+
+  /** Completes with the reason if this node must stop. */
+  public CompletableFuture<String> refusal() {
+    return refusal.copy();
+  }
+}

@@ -1,0 +1,92 @@
+package io.roster.node.raftregistry.internal.handover;
+
+import static java.util.Objects.requireNonNull;
+
+import io.roster.core.machine.Scheduler;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.time.HybridClock;
+import io.roster.net.transport.Transport;
+import io.roster.node.health.internal.SickNodes;
+import io.roster.node.log.internal.LogView;
+import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.log.internal.host.LogPart;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.quorum.internal.QuorumPart;
+import io.roster.node.quorum.internal.Tenure;
+import io.roster.node.raftregistry.internal.RaftRegistry;
+import io.roster.node.raftregistry.internal.state.RegistryState;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the quorum, the log and the registry on it, once a node knows its voters. */
+final class LogSide {
+  final Tenure tenure;
+  final RaftRegistry registry;
+  private final QuorumPart quorum;
+  private @Nullable StagedView view;
+  private @Nullable LogPart logPart;
+
+  LogSide(
+      Handover.Node node,
+      Tenure tenure,
+      NameEngine.Ports ports,
+      NameTable table,
+      Handover handover) {
+    this.tenure = tenure;
+    ProcessSystem system = node.system();
+    Scheduler thread = ports.part();
+    var listener =
+        new QuorumPart.Listener(
+            (until, holders) ->
+                thread.execute(() -> handover.handle(new NamesInput.QuorumHeld(until, holders))),
+            () -> thread.execute(() -> handover.handle(new NamesInput.QuorumLost())),
+            () -> thread.execute(() -> handover.handle(new NamesInput.OwnersEnded())));
+    quorum = new QuorumPart(system, node.transport(), tenure, listener, table::localOwners);
+    var setup =
+        new LogPart.Setup(
+            node.options().cluster(),
+            tenure.voters(),
+            node.folder(),
+            () -> new RegistryState(node.options().longestLease()));
+    Function<LogView, LogPart> log =
+        shown -> {
+          view = new StagedView(shown, () -> thread.execute(handover::review));
+          logPart = new LogPart(system, node.transport(), setup, thread, view);
+          return logPart;
+        };
+    Consumer<NamesEffect> effects =
+        effect -> {
+          switch (effect) {
+            case NamesEffect.ToTenure(var input) -> quorum.send(input);
+            case NamesEffect.EndOwners(var owners) -> owners.forEach(tenure::end);
+            // Its digests would contradict those of the name table.
+            case NamesEffect.Send _ when handover.isInDefaultMode() -> {}
+            default -> ports.effects().accept(effect);
+          }
+        };
+    registry =
+        new RaftRegistry(
+            new RaftRegistry.Setup(
+                system.node(), tenure.voters(), HybridClock.system(), NameBudget.of(system), log),
+            new NameEngine.Ports(thread, ports.replica(), effects));
+    SickNodes sick = SickNodes.of(system);
+    sick.onChange(() -> requireNonNull(logPart).giveWay(sick.isAside(system.node().name())));
+  }
+
+  Transport.FrameListener start(Transport.FrameListener next) {
+    return registry.start(quorum.start(next));
+  }
+
+  StagedView view() {
+    return requireNonNull(view);
+  }
+
+  ReplicatedLog log() {
+    return requireNonNull(logPart).log();
+  }
+}
