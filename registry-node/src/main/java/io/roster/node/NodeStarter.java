@@ -12,6 +12,7 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.cluster.internal.MemberLinks;
@@ -194,7 +195,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     Runnable refuseOldNodes =
         () -> {
           arbiter.refuseOldMembers();
-          oldNodes.require(Upgrade.PROTOCOL);
+          oldNodes.require(ClusterFeature.SHARDED_MEMORY_STORE.since());
         };
     return new Upgrade.Setup(arbiter.records(), gossip, refuseOldNodes, hasSeeds());
   }

@@ -19,7 +19,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.NodeView;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.HostPort;
@@ -73,8 +73,8 @@ class ClusterIT {
         .singleElement()
         .satisfies(
             row -> {
-              assertThat(row.protocolOldest()).isEqualTo(NettyTransport.PROTOCOL_OLDEST);
-              assertThat(row.protocolNewest()).isEqualTo(NettyTransport.PROTOCOL_NEWEST);
+              assertThat(row.protocolOldest()).isEqualTo(ClusterFeature.OLDEST);
+              assertThat(row.protocolNewest()).isEqualTo(ClusterFeature.NEWEST);
             });
     var admin = node.adminAddress();
     var metrics =

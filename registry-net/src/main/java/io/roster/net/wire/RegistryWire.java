@@ -27,7 +27,7 @@ public final class RegistryWire<T> {
 
   public record Returned(long id, RegistryReply reply) implements BetweenNodes {}
 
-  /** A batch of the protocol that replicates leases. Since link protocol 5. */
+  /** A batch of the protocol that replicates leases. */
   @SuppressWarnings("ArrayRecordComponent") // it is only encoded and decoded
   public record Replicated(byte[] batch) implements BetweenNodes {}
 

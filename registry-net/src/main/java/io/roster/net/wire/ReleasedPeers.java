@@ -24,9 +24,6 @@ public final class ReleasedPeers {
   /** The wait that means {@code Acquire.keepsPlace}, also over HTTP. */
   static final long KEEPS_PLACE_MILLIS = 10_000;
 
-  /** The first link protocol that has the voters' log. */
-  public static final int LOG_PROTOCOL = 8;
-
   private static final NamesFrame SCOPE = NamesFrame.newBuilder().setScope("default").build();
   private static final ByteString QUORUM_PREFIX =
       NamesFrame.newBuilder()
@@ -36,11 +33,6 @@ public final class ReleasedPeers {
           .concat(SCOPE.toByteString());
 
   private ReleasedPeers() {}
-
-  /** Whether a node with this link protocol lacks the voters' log, and the find of a worker. */
-  public static boolean predatesLog(int protocol) {
-    return protocol < LOG_PROTOCOL;
-  }
 
   /** A released node with voters appends its quorum's messages to a reply about names. */
   public static boolean isQuorumFrame(ByteString bytes) {

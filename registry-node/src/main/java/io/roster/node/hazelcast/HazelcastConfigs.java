@@ -91,14 +91,8 @@ final class HazelcastConfigs {
     config.setProperty("hazelcast.partition.count", String.valueOf(MemoryPartitions.COUNT));
     config.getMetricsConfig().setEnabled(false);
     config.getJetConfig().setEnabled(false);
-    config
-        .getMemberAttributeConfig()
-        .setAttribute(MemberAttributes.NODE, self.toString())
-        .setAttribute(MemberAttributes.REPLICATES, "true")
-        .setAttribute(MemberAttributes.NAME_WRITES, "true")
-        .setAttribute(MemberAttributes.FLOOR, "true")
-        .setAttribute(MemberAttributes.RANGES, "true")
-        .setAttribute(MemberAttributes.SHARDS, String.valueOf(HazelcastPartitions.BYTES_MAX));
+    MemberAttributes.of(self, HazelcastPartitions.BYTES_MAX)
+        .forEach(config.getMemberAttributeConfig()::setAttribute);
     var addresses = new MemberAddresses(bound, options.advertised(bound));
     // Hazelcast dials from its advertised address, which a machine behind NAT does not have.
     boolean isOwn = bound.getAddress().equals(addresses.advertised().getAddress());

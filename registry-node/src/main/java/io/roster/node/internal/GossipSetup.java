@@ -14,7 +14,7 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.membership.internal.udp.GossipSettings;
 import io.roster.net.membership.internal.udp.Incarnations;
 import io.roster.net.membership.internal.udp.NodeMemory;
-import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.config.GossipKeyFile;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
@@ -112,8 +112,7 @@ public final class GossipSetup implements AutoCloseable {
   public GossipMembership start(NodeId id, Part part, Consumer<NodeId> onReplaced)
       throws IOException {
     var bind = new InetSocketAddress(options.bind(), options.gossipPort());
-    var protocols =
-        new ProtocolVersions(NettyTransport.PROTOCOL_OLDEST, NettyTransport.PROTOCOL_NEWEST);
+    var protocols = new ProtocolVersions(ClusterFeature.OLDEST, ClusterFeature.NEWEST);
     var settings =
         GossipSettings.of(id, options.cluster(), keyring, bind)
             .withAdvertise(options.advertised(options.gossipPort()))

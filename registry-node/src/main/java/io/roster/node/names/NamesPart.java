@@ -1,5 +1,6 @@
 package io.roster.node.names;
 
+import static io.roster.net.wire.ClusterFeature.METADATA_UPDATES;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.roster.core.identity.NodeId;
@@ -83,9 +84,6 @@ final class NamesPart {
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
   private static final Duration CATCH_UP = Duration.ofSeconds(1);
   private static final Duration FIRST_SNAPSHOT_WAIT = Duration.ofSeconds(3);
-
-  /** The first link protocol whose nodes report a change of metadata to their watchers. */
-  private static final int UPDATES_PROTOCOL = 6;
 
   private static final int RELEASES_AT_ONCE_MAX = 10_000;
   private static final int CONFLICTS_MAX = 10_000;
@@ -295,9 +293,10 @@ final class NamesPart {
       return Optional.of("it is the name of a worker");
     }
     return membership.members().stream()
-        .filter(it -> it.isUp() && it.metadata().protocols().newest() < UPDATES_PROTOCOL)
+        .filter(it -> it.isUp() && !METADATA_UPDATES.isIn(it.metadata().protocols().newest()))
         .map(it -> it.id().name())
-        .filter(node -> !node.equals(self.name()) && transport.protocol(node) < UPDATES_PROTOCOL)
+        .filter(
+            node -> !node.equals(self.name()) && !METADATA_UPDATES.isIn(transport.protocol(node)))
         .findFirst()
         .map(node -> Mode.Update.UNSUPPORTED + ": node " + node + " has an older release");
   }

@@ -5,8 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.time.Timers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
-import io.roster.net.transport.internal.netty.NettyTransport;
-import io.roster.net.wire.ReleasedPeers;
+import io.roster.net.wire.ClusterFeature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +30,7 @@ public final class OldNodeRefusal {
   private final IntConsumer onOldest;
   private final Set<NodeId> up = new HashSet<>();
   private final Map<NodeName, NodeId> running = new HashMap<>();
-  private int oldest = NettyTransport.PROTOCOL_OLDEST;
+  private int oldest = ClusterFeature.OLDEST;
   private boolean isOnLog;
 
   public OldNodeRefusal(Timers timers, IntConsumer onOldest) {
@@ -40,7 +39,7 @@ public final class OldNodeRefusal {
   }
 
   public static boolean lacksLog(Member member) {
-    return ReleasedPeers.predatesLog(member.metadata().protocols().newest());
+    return !ClusterFeature.VOTERS_LOG.isIn(member.metadata().protocols().newest());
   }
 
   /** Refuses older protocols for good. */
@@ -74,6 +73,6 @@ public final class OldNodeRefusal {
 
   private void review() {
     boolean refuses = isOnLog && running.values().stream().noneMatch(up::contains);
-    onOldest.accept(refuses ? ReleasedPeers.LOG_PROTOCOL : oldest);
+    onOldest.accept(refuses ? ClusterFeature.VOTERS_LOG.since() : oldest);
   }
 }

@@ -5,6 +5,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.memory.GuestPartitions;
 import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.health.internal.SickNodes;
@@ -41,7 +42,7 @@ record GuestHost(ShardAssembly base, SickNodes sick) implements GuestPartitions.
     Set<Symptom> symptoms = sick.diagnosis().sick().getOrDefault(node.name(), Set.of());
     return !symptoms.contains(Symptom.NO_LARGE_PACKETS)
         && metadata(node)
-            .filter(it -> it.protocols().newest() >= GuestMessage.PROTOCOL)
+            .filter(it -> ClusterFeature.STORE_GUESTS.isIn(it.protocols().newest()))
             .isPresent();
   }
 

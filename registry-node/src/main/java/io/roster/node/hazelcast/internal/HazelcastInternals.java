@@ -25,6 +25,7 @@ import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.impl.operationservice.impl.InvocationFuture;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.hazelcast.internal.detour.DetourNetworking;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -360,9 +361,10 @@ public record HazelcastInternals(HazelcastInstance instance) {
         .toList();
   }
 
-  public boolean doAllHave(String attribute) {
+  /** Whether all of Hazelcast's members support the feature. */
+  public boolean doAllHave(ClusterFeature feature) {
     return instance.getCluster().getMembers().stream()
-        .allMatch(member -> member.getAttribute(attribute) != null);
+        .allMatch(member -> feature.isIn(MemberAttributes.versionOf(member.getAttributes())));
   }
 
   public Node node() {

@@ -1,27 +1,53 @@
 package io.roster.node.hazelcast.internal;
 
+import com.google.common.primitives.Ints;
+import io.roster.core.identity.NodeId;
+import io.roster.net.wire.ClusterFeature;
+import java.util.Map;
+
 /** The keys under which a member tells the others who it is and what it can do. */
 public final class MemberAttributes {
   /** The member attribute that holds the node id. */
   public static final String NODE = "roster.node";
 
-  /** Released members wait for the backups of names only if all members have it. */
-  public static final String REPLICATES = "roster.replicates";
-
-  /** Members without it run an older version that has no {@code NameWrites}. */
-  public static final String NAME_WRITES = "roster.name-writes";
-
-  /** Released members send a write with several ranges only if all members have it. */
-  public static final String RANGES = "roster.ranges";
-
-  /**
-   * The bytes that a member can spare for the states of workers. Members without it run an older
-   * version that has no {@code CopyService}.
-   */
+  /** The bytes that a member can spare for the states of workers. Members of release 1 lack it. */
   public static final String SHARDS = "roster.shards";
 
-  /** Members without it run an older version that ignores the floor of dropped tombstones. */
-  public static final String FLOOR = "roster.floor";
+  private static final String VERSION = "roster.version";
+  private static final String FLOOR = "roster.floor";
 
   private MemberAttributes() {}
+
+  /** The attributes of a member of this build. */
+  public static Map<String, String> of(NodeId self, long shardBytes) {
+    return Map.of(
+        NODE,
+        self.toString(),
+        SHARDS,
+        String.valueOf(shardBytes),
+        VERSION,
+        String.valueOf(ClusterFeature.NEWEST),
+        // Members of releases 1 to 6 do not read the version, and look for these instead.
+        FLOOR,
+        "true",
+        "roster.replicates",
+        "true",
+        "roster.name-writes",
+        "true",
+        "roster.ranges",
+        "true");
+  }
+
+  /** A member of releases 1 to 6 states no version, and gets the lowest that its keys prove. */
+  static int versionOf(Map<String, String> attributes) {
+    Integer stated = Ints.tryParse(attributes.getOrDefault(VERSION, ""));
+    if (stated != null) {
+      return stated;
+    } else if (attributes.containsKey(FLOOR)) {
+      return ClusterFeature.TOMBSTONE_FLOOR.since();
+    }
+    return attributes.containsKey(SHARDS)
+        ? ClusterFeature.SHARDED_MEMORY_STORE.since()
+        : ClusterFeature.OLDEST;
+  }
 }

@@ -3,7 +3,7 @@ package io.roster.node.quorum.wire;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.net.transport.Transport;
-import io.roster.net.wire.ReleasedPeers;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 
 /**
@@ -23,7 +23,7 @@ public enum VoterFrame {
 
   /** A released node would log a warning for each frame. */
   public static boolean isReadBy(NodeName peer, Transport transport) {
-    return !ReleasedPeers.predatesLog(transport.protocol(peer));
+    return ClusterFeature.VOTERS_LOG.isIn(transport.protocol(peer));
   }
 
   public static boolean matchesAny(ByteString frame) {

@@ -30,6 +30,7 @@ import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.Fleet;
@@ -37,7 +38,6 @@ import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
-import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -348,7 +348,7 @@ final class FleetCluster implements AutoCloseable {
           NodeMetadata.PLAIN
               .withArbiterReady(true)
               .withWeight(weight)
-              .withProtocols(new ProtocolVersions(1, GuestMessage.PROTOCOL));
+              .withProtocols(new ProtocolVersions(1, ClusterFeature.NEWEST));
       inbox = thread("inbox@");
       gossip = thread("gossip@");
       processes = ProcessSystem.builder(id).build();

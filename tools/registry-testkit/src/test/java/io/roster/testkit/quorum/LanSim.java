@@ -7,9 +7,9 @@ import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.membership.internal.swim.Swim;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.health.internal.protocol.HealthInput;
-import io.roster.node.health.internal.protocol.HealthMessage;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.testkit.gossip.GossipSim;
@@ -31,7 +31,7 @@ final class LanSim extends SimCluster {
   private static final NodeMetadata METADATA =
       NodeMetadata.PLAIN
           .withArbiterReady(true)
-          .withProtocols(new ProtocolVersions(1, HealthMessage.PROTOCOL));
+          .withProtocols(new ProtocolVersions(1, ClusterFeature.HEALTH_PROBES.since()));
 
   final List<LanHost> hosts = new ArrayList<>();
   final LanStore store;

@@ -9,6 +9,7 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.TlsFailure;
 import io.roster.net.transport.RefusalLog;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Challenge;
 import io.roster.net.wire.LinkMessage.Dialler;
@@ -95,7 +96,7 @@ final class AcceptHandshake extends Handshake {
   }
 
   private static int protocol(Hello hello) {
-    return Math.min(PROTOCOL_MAX, hello.protocolMax());
+    return Math.min(ClusterFeature.NEWEST, hello.protocolMax());
   }
 
   private void onProof(Channel channel, Hello hello, ByteString mac) throws Failure {

@@ -31,6 +31,7 @@ import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.internal.link.LinkEffect;
 import io.roster.net.transport.internal.link.LinkMachine;
 import io.roster.net.transport.internal.netty.DialHandshake.Callbacks;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Route;
@@ -74,7 +75,7 @@ final class Connector {
   private final TlsTasks tlsTasks = new TlsTasks();
 
   /** The oldest protocol that a node at the other end may have. */
-  volatile int protocolMin = Handshake.NODE_PROTOCOL_MIN;
+  volatile int protocolMin = ClusterFeature.OLDEST;
 
   Connector(Dialler self, String name, LinkOptions options, int threads) {
     this.self = self;

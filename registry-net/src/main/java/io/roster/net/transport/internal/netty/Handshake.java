@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.Certificates;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.LaneInfo;
@@ -32,15 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Handshake extends ChannelInboundHandlerAdapter {
 
+  /** The oldest version of a client. {@link ClusterFeature} lists the later ones. */
   static final int PROTOCOL_MIN = 1;
-  static final int NODE_PROTOCOL_MIN = 2;
-
-  /**
-   * Version 2 adds relays and calls that carry their monitor, 3 the memory store on shards, 4
-   * leases and schema 3, 5 the replication of leases, 6 updates of metadata, 7 waiters, health
-   * probes and adoption without names, and 8 guests of the store and renewals without a host.
-   */
-  static final int PROTOCOL_MAX = 8;
 
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";
@@ -87,7 +81,14 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
       LinkOptions options, int protocolMin, Dialler self, LaneInfo info, Route route) {
     int bytesMax = options.limits().frameBytesMax();
     return new Hello(
-        protocolMin, PROTOCOL_MAX, options.cluster(), self, info, nonce(), route, bytesMax);
+        protocolMin,
+        ClusterFeature.NEWEST,
+        options.cluster(),
+        self,
+        info,
+        nonce(),
+        route,
+        bytesMax);
   }
 
   /**
@@ -136,8 +137,8 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
   /** Checks the fields that Hello and Challenge have in common. */
   final void check(int protocolMin, int protocolMax, String cluster, ByteString nonce)
       throws Failure {
-    if (protocolMin > PROTOCOL_MAX || protocolMax < PROTOCOL_MIN) {
-      var supported = "protocol " + PROTOCOL_MIN + " to " + PROTOCOL_MAX;
+    if (protocolMin > ClusterFeature.NEWEST || protocolMax < PROTOCOL_MIN) {
+      var supported = "protocol " + PROTOCOL_MIN + " to " + ClusterFeature.NEWEST;
       throw new Failure(RefusalCode.PROTOCOL, supported, protocolMin + " to " + protocolMax);
     }
     if (!cluster.equals(options.cluster())) {

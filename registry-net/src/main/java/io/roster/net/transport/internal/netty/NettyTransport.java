@@ -18,6 +18,7 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.link.LinkInput;
 import io.roster.net.transport.internal.netty.SendBacklog.Urgency;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
@@ -41,9 +42,6 @@ import org.slf4j.Logger;
  * and accepts any authenticated peer. Thread-safe.
  */
 public final class NettyTransport implements Transport, ClientPort, AutoCloseable {
-
-  public static final int PROTOCOL_OLDEST = Handshake.NODE_PROTOCOL_MIN;
-  public static final int PROTOCOL_NEWEST = Handshake.PROTOCOL_MAX;
 
   private static final Logger LOG = Loggers.of(NettyTransport.class);
   private static final int IO_THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
@@ -228,7 +226,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   @Override
   public int protocol(NodeName peer) {
     var open = links.open.get(peer);
-    return open == null ? PROTOCOL_OLDEST : open.lanes().get(0).protocol();
+    return open == null ? ClusterFeature.OLDEST : open.lanes().get(0).protocol();
   }
 
   @Override

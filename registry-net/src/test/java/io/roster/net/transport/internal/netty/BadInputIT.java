@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.options.Cookie;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Challenge;
@@ -133,8 +134,8 @@ class BadInputIT {
     try (var socket = dial()) {
       var future =
           new Hello(
-              Handshake.PROTOCOL_MAX + 1,
-              Handshake.PROTOCOL_MAX + 3,
+              ClusterFeature.NEWEST + 1,
+              ClusterFeature.NEWEST + 3,
               "test",
               new Dialler.Client("raw"),
               new LaneInfo(0, 0, 1, Optional.empty()),

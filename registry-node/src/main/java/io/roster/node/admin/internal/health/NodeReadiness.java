@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.transport.internal.netty.LinkProblem;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
@@ -11,7 +12,6 @@ import io.roster.node.admin.NodeView.Readiness;
 import io.roster.node.cluster.internal.OldNodeRefusal;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.SeedSearch;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.quorum.internal.QuorumHealth;
@@ -109,7 +109,9 @@ public final class NodeReadiness {
     var workers = parts.services().replica().workers;
     // Nodes without shards register their workers like other processes.
     Predicate<NodeId> hasWorkersOf =
-        peer -> workers.hasListOf(peer) || transport.protocol(peer.name()) < StandIn.PROTOCOL;
+        peer ->
+            workers.hasListOf(peer)
+                || !ClusterFeature.SHARDED_MEMORY_STORE.isIn(transport.protocol(peer.name()));
     return needed()
         .filter(transport::isLinked)
         .filter(peer -> !parts.names().hasClaimsOf(peer) || !hasWorkersOf.test(peer))

@@ -3,6 +3,7 @@ package io.roster.node.admin.internal.health;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.roster.net.membership.Member;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView;
 import io.roster.node.fleet.internal.store.Database;
@@ -11,9 +12,6 @@ import java.util.List;
 
 /** The last step of an upgrade, for a database that keeps its schema for earlier versions. */
 public record SchemaUpgrade(Database database, List<Member> members) {
-
-  /** The link protocol of the nodes that can use the current schema. */
-  private static final int PROTOCOL = 4;
 
   public static final NodeView.Check REMINDER =
       new NodeView.Check(
@@ -26,7 +24,10 @@ public record SchemaUpgrade(Database database, List<Member> members) {
   public void finish() throws StoreException {
     var old =
         members.stream()
-            .filter(it -> it.isUp() && it.metadata().protocols().newest() < PROTOCOL)
+            .filter(
+                it ->
+                    it.isUp()
+                        && !ClusterFeature.SQL_SCHEMA_3.isIn(it.metadata().protocols().newest()))
             .map(it -> it.id().name())
             .toList();
     checkState(old.isEmpty(), "expected no old node to be up, got: %s", old);

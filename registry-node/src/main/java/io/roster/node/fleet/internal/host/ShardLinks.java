@@ -13,6 +13,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -32,7 +33,6 @@ public final class ShardLinks {
 
   private static final Logger LOG = Loggers.of(ShardLinks.class);
   private static final int NOTICES_MAX = 1_000;
-  private static final int DUE_IDS_PROTOCOL = 4;
 
   /** The linked nodes that have the same store. */
   public final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
@@ -96,7 +96,7 @@ public final class ShardLinks {
       toSelf.accept(due);
       return true;
     }
-    return transport.protocol(to.name()) >= DUE_IDS_PROTOCOL
+    return ClusterFeature.DUE_WORKERS.isIn(transport.protocol(to.name()))
         && offer(to, Lane.data(0), due) instanceof Sent.Queued;
   }
 

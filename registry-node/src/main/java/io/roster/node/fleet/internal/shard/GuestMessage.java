@@ -6,9 +6,6 @@ import io.roster.node.fleet.internal.store.NodeTable;
 /** What a guest of the memory store and its peers send each other. */
 public sealed interface GuestMessage extends ShardTraffic {
 
-  /** The link protocol from which a node takes part. */
-  int PROTOCOL = 8;
-
   /**
    * The members of the sender's store. A guest repeats it, and the other nodes reply with theirs.
    */

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.net.membership.Member;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.Kept;
@@ -18,9 +19,6 @@ import java.util.Optional;
 public interface StandIn {
 
   StandIn NONE = new StandIn() {};
-
-  /** The first link protocol whose nodes keep the memory store on shards. */
-  int PROTOCOL = 3;
 
   /** Its progress in words, and whether any node runs workers. */
   record Status(boolean isServing, String detail) {}
@@ -41,7 +39,7 @@ public interface StandIn {
 
   /** Whether a member is of a version without shards. */
   static boolean isOld(Member member) {
-    return member.metadata().protocols().newest() < PROTOCOL;
+    return !ClusterFeature.SHARDED_MEMORY_STORE.isIn(member.metadata().protocols().newest());
   }
 
   default boolean isActive() {

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.upgrade;
 
 import static com.google.common.base.Preconditions.checkState;
+import static io.roster.net.wire.ClusterFeature.SHARDED_MEMORY_STORE;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +15,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.record.RecordStore;
@@ -40,9 +42,9 @@ import org.slf4j.Logger;
  * Decides when a node with the memory store may run shards, and stands in for them until then.
  * Thread-safe.
  *
- * <p>An <em>old</em> node has a link protocol below {@link #PROTOCOL}. It would start an id that it
- * does not know with an empty state, so old and new nodes never run workers at the same time. The
- * marker in the {@link RecordStore} says whose turn it is:
+ * <p>An <em>old</em> node lacks {@link ClusterFeature#SHARDED_MEMORY_STORE}. It would start an id
+ * that it does not know with an empty state, so old and new nodes never run workers at the same
+ * time. The marker in the {@link RecordStore} says whose turn it is:
  *
  * <pre>
  * none -> FRESH                             no old node is known
@@ -134,7 +136,9 @@ public final class Upgrade implements StandIn {
     seeds = new SeedSearch(setup.hasSeeds(), System.nanoTime());
     list =
         new DesiredList(
-            host, peer -> host.transport().protocol(peer.name()) < PROTOCOL || isUnderWay());
+            host,
+            peer ->
+                !SHARDED_MEMORY_STORE.isIn(host.transport().protocol(peer.name())) || isUnderWay());
     workers = new OldWorkers(this, host, list, old);
     forwarder = new Forwarder(this, host, list);
     thread = Thread.ofPlatform().daemon().name("upgrade@" + self().name()).unstarted(this::run);
@@ -389,14 +393,15 @@ public final class Upgrade implements StandIn {
     if (!mayRun) {
       host.part().execute(() -> list.greet(peer));
     }
-    return !mayRun && host.transport().protocol(peer.name()) < PROTOCOL;
+    return !mayRun && !SHARDED_MEMORY_STORE.isIn(host.transport().protocol(peer.name()));
   }
 
   public void onMessage(NodeId from, DesiredMessage message) {
     if (!mayRun) {
       hasMetOld = true;
       host.part().execute(() -> handle(from, message));
-    } else if (progress == Progress.FRESH && host.transport().protocol(from.name()) >= PROTOCOL) {
+    } else if (progress == Progress.FRESH
+        && SHARDED_MEMORY_STORE.isIn(host.transport().protocol(from.name()))) {
       yieldTo(from);
     }
   }

@@ -9,6 +9,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
@@ -50,7 +51,7 @@ public final class ShardWire {
     return encode(
         traffic instanceof Letter it
                 && it.kind() == ShardEnvelope.Kind.FIND
-                && ReleasedPeers.predatesLog(protocol)
+                && !ClusterFeature.FIND_WORKER.isIn(protocol)
             ? new Letter(
                 it.shard(),
                 it.term(),

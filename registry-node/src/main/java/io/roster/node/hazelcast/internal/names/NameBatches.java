@@ -1,10 +1,10 @@
 package io.roster.node.hazelcast.internal.names;
 
 import com.hazelcast.map.impl.MapService;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.MapBatches;
-import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
@@ -28,7 +28,7 @@ final class NameBatches extends MapBatches<StoredName, StoreOperation, StoreAnsw
   @Override
   public CompletionStage<List<StoreAnswer>> run(
       HazelcastInternals member, int partition, List<StoreOperation> operations) {
-    if (!member.doAllHave(MemberAttributes.NAME_WRITES)) {
+    if (!member.doAllHave(ClusterFeature.BATCHED_NAME_WRITES)) {
       return super.run(member, partition, operations);
     }
     return member

@@ -7,9 +7,9 @@ import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
-import io.roster.node.hazelcast.internal.MemberAttributes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +64,7 @@ final class TombstoneSweep implements Runnable {
   boolean startTrims() {
     try {
       keptBytes =
-          member.doAllHave(MemberAttributes.FLOOR)
+          member.doAllHave(ClusterFeature.TOMBSTONE_FLOOR)
               ? usualBytes
               : Math.max(usualBytes, BESIDE_OLDER_BYTES / MemoryPartitions.COUNT);
       List<Replica> due = replicas.stream().filter(Replica::isDue).toList();

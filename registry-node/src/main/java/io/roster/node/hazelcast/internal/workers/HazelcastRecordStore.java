@@ -8,6 +8,7 @@ import com.hazelcast.map.IMap;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.format.RecordAnswer;
 import io.roster.node.fleet.internal.upgrade.format.RecordOperation;
@@ -17,7 +18,6 @@ import io.roster.node.fleet.internal.upgrade.wire.RecordWire;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.MapBatches;
 import io.roster.node.hazelcast.internal.MapSchema;
-import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.hazelcast.internal.TypeIds;
 import java.io.IOException;
 import java.util.Collection;
@@ -171,7 +171,7 @@ public final class HazelcastRecordStore implements RecordStore {
 
   @Override
   public boolean hasOldMember() {
-    return !new HazelcastInternals(member()).doAllHave(MemberAttributes.SHARDS);
+    return !new HazelcastInternals(member()).doAllHave(ClusterFeature.SHARDED_MEMORY_STORE);
   }
 
   @Override

@@ -7,9 +7,6 @@ import java.util.Set;
 /** What judges and the other nodes exchange. Encoded like a user's message, so only append. */
 public sealed interface HealthMessage {
 
-  /** The link protocol from which a node takes part. */
-  int PROTOCOL = 7;
-
   ProbePath path();
 
   String padding();

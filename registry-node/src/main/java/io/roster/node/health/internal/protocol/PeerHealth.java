@@ -3,6 +3,7 @@ package io.roster.node.health.internal.protocol;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.net.wire.ClusterFeature;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -149,7 +150,7 @@ final class PeerHealth {
   }
 
   boolean takesPart() {
-    return member.metadata().protocols().newest() >= HealthMessage.PROTOCOL;
+    return ClusterFeature.HEALTH_PROBES.isIn(member.metadata().protocols().newest());
   }
 
   /** Whether it has been dead for too long to be flapping. */

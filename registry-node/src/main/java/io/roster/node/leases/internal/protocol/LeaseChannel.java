@@ -3,6 +3,7 @@ package io.roster.node.leases.internal.protocol;
 import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Machine;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.node.common.internal.ProtocolLimits;
@@ -51,8 +52,6 @@ final class LeaseChannel {
   private static final int KEY_BYTES = 24;
   private static final int SLICES_MAX = 2;
   private static final int PART_NAMES = 8;
-  private static final int HEADS_PROTOCOL = 7;
-  private static final int KEEP_PROTOCOL = 8;
 
   /** What may wait beyond the records of a new session. Whole copies need four times as much. */
   private static final int QUEUE_BYTES_MAX = 16 << 20;
@@ -124,8 +123,8 @@ final class LeaseChannel {
 
   LeaseChannel(NodeId peer, int protocol, ProtocolLimits limits) {
     this.peer = peer;
-    readsHeads = protocol >= HEADS_PROTOCOL;
-    readsKeep = protocol >= KEEP_PROTOCOL;
+    readsHeads = ClusterFeature.LEASE_HEADS.isIn(protocol);
+    readsKeep = ClusterFeature.RENEWALS_WITHOUT_HOST.isIn(protocol);
     partNames = limits.of(PART_NAMES, 1);
     uploads = new NameUploads(this::add, partNames);
     batchBytes = limits.of(BATCH_BYTES, 256);

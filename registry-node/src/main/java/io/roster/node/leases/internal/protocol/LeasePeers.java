@@ -3,6 +3,7 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.Agenda;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import java.util.Collection;
@@ -18,11 +19,6 @@ import java.util.stream.Stream;
 
 /** The other nodes, their channels, and this node's standing among them. */
 final class LeasePeers {
-  /** The first link protocols with leases, and with their replication. */
-  private static final int LEASES_PROTOCOL = 4;
-
-  private static final int REPLICATION_PROTOCOL = 5;
-
   final NodeId self;
   final ProtocolLimits limits;
   private final Agenda agenda;
@@ -53,7 +49,7 @@ final class LeasePeers {
       returnedNanos = agenda.now();
     }
     hasMet = true;
-    if (protocol < REPLICATION_PROTOCOL) {
+    if (!ClusterFeature.REPLICATED_LEASES.isIn(protocol)) {
       old.put(peer, protocol);
       linkedOld.add(peer);
       return Optional.empty();
@@ -122,7 +118,7 @@ final class LeasePeers {
   /** The older nodes that can host leases. */
   List<NodeId> oldHosts() {
     return old.keySet().stream()
-        .filter(node -> old.getOrDefault(node, 0) >= LEASES_PROTOCOL)
+        .filter(node -> ClusterFeature.LEASES.isIn(old.getOrDefault(node, 0)))
         .toList();
   }
 

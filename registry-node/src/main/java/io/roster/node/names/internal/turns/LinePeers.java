@@ -3,6 +3,7 @@ package io.roster.node.names.internal.turns;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.Doubling;
+import io.roster.net.wire.ClusterFeature;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -17,9 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * waiters can still compete.
  */
 final class LinePeers {
-
-  /** The first link protocol whose nodes announce their waiters. */
-  private static final int PROTOCOL = 7;
 
   private static final long FIRST_PENALTY_NANOS = 8 * WaitingLines.SILENCE_NANOS;
   private static final long PENALTY_NANOS_MAX = 16 * FIRST_PENALTY_NANOS;
@@ -38,7 +36,7 @@ final class LinePeers {
   }
 
   void linkUp(NodeId node, int protocol) {
-    if (protocol < PROTOCOL) {
+    if (!ClusterFeature.WAITING_LINES.isIn(protocol)) {
       older.add(node);
     } else {
       current.putIfAbsent(node, new Peer());

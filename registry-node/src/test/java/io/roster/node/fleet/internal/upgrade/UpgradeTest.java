@@ -22,6 +22,7 @@ import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.record.RecordStore.Progress;
 import io.roster.node.fleet.internal.standin.FleetRequest;
@@ -203,7 +204,9 @@ class UpgradeTest {
     }
 
     synchronized void set(NodeId node, MemberState state) {
-      var protocols = new ProtocolVersions(1, node.equals(OLD) ? 2 : Upgrade.PROTOCOL);
+      var protocols =
+          new ProtocolVersions(
+              1, node.equals(OLD) ? 2 : ClusterFeature.SHARDED_MEMORY_STORE.since());
       var metadata = NodeMetadata.PLAIN.withArbiterReady(true).withProtocols(protocols);
       var member =
           new Member(

@@ -14,7 +14,6 @@ import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastMembers;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
-import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.claim.Claim;
@@ -220,7 +219,8 @@ public class HazelcastNameStoreIT implements NameStoreContract {
       var sweep = new TombstoneSweep(new HazelcastInternals(member), "mixed", 0);
 
       field.set(
-          other, Maps.filterKeys(other.getAttributes(), it -> !MemberAttributes.FLOOR.equals(it)));
+          other,
+          Maps.filterKeys(other.getAttributes(), it -> !it.matches("roster.(floor|version)")));
       boolean trimsBesideOlder = sweep.startTrims();
       field.set(other, attributes);
 

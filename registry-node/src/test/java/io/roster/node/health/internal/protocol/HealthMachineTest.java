@@ -5,6 +5,7 @@ import static io.roster.node.health.internal.protocol.JudgedCluster.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
+import io.roster.net.wire.ClusterFeature;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
@@ -171,7 +172,8 @@ class HealthMachineTest {
       cluster.cut(2, 2_000);
       cluster.heal(2);
     }
-    cluster.startsWith(2, JudgedCluster.metadata(HealthMessage.PROTOCOL).withArbiterReady(false));
+    cluster.startsWith(
+        2, JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since()).withArbiterReady(false));
     cluster.afflict(2, SLOW);
     cluster.run(20_000);
 
@@ -182,7 +184,7 @@ class HealthMachineTest {
   void a_node_has_thirty_seconds_to_open_its_links() {
     cluster.afflict(2, (_, _, _, _) -> NEVER);
     cluster.run(10);
-    cluster.startsWith(2, JudgedCluster.metadata(HealthMessage.PROTOCOL));
+    cluster.startsWith(2, JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since()));
     cluster.run(29_000);
     assertThat(cluster.everSick).isEmpty();
 
@@ -231,7 +233,7 @@ class HealthMachineTest {
   void beside_an_old_node_or_one_that_objects_a_sick_node_is_only_reported(boolean isOld) {
     cluster = new JudgedCluster(5, 3, 1);
     if (isOld) {
-      cluster.startsWith(4, JudgedCluster.metadata(HealthMessage.PROTOCOL - 1));
+      cluster.startsWith(4, JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since() - 1));
     } else {
       cluster.restart(4, false);
     }
@@ -361,7 +363,7 @@ class HealthMachineTest {
 
   @Test
   void the_founder_is_not_judged_while_its_judges_still_join_it() {
-    var ready = JudgedCluster.metadata(HealthMessage.PROTOCOL);
+    var ready = JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since());
     cluster.storeOutcome = HealthInput.Outcome.SKIPPED;
     cluster.run(1_000);
     cluster.startsWith(0, ready.withArbiterReady(false));

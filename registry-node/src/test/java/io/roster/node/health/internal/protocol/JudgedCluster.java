@@ -6,6 +6,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.health.internal.protocol.HealthInput.Outcome;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -152,7 +153,10 @@ final class JudgedCluster {
 
   private void eachOther(int node, MemberState state) {
     gossip(node, state);
-    others(node).forEach(it -> input(node, 0, change(it, state, metadata(HealthMessage.PROTOCOL))));
+    others(node)
+        .forEach(
+            it ->
+                input(node, 0, change(it, state, metadata(ClusterFeature.HEALTH_PROBES.since()))));
   }
 
   static NodeMetadata metadata(int protocol) {
@@ -162,7 +166,7 @@ final class JudgedCluster {
   }
 
   void gossip(int node, MemberState state) {
-    HealthInput change = change(node, state, metadata(HealthMessage.PROTOCOL));
+    HealthInput change = change(node, state, metadata(ClusterFeature.HEALTH_PROBES.since()));
     others(node).forEach(it -> input(it, 0, change));
   }
 
