@@ -39,7 +39,6 @@ import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
 import io.roster.node.log.internal.file.DiskFolder;
 import io.roster.node.names.ForwardingNameStore;
-import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.raftregistry.internal.handover.Handover;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -114,12 +113,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     Handover handover = Handover.of(system);
     boolean isVoter = options.quorumVoters().contains(options.name());
     handover.setStarting(isVoter);
-    handover.onStage(
-        stage -> {
-          if (stage == HandoverStage.ON_LOG) {
-            oldNodes.movedToLog();
-          }
-        });
+    handover.onLog(version -> version.onChange(oldNodes::followLog));
 
     // clients
     var fleet = services.fleet();

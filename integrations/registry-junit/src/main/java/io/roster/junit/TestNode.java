@@ -13,6 +13,8 @@ import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.ProtocolVersions;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetStorage;
 import io.roster.node.fleet.internal.store.Database;
@@ -68,7 +70,8 @@ final class TestNode {
         NodeMetadata.PLAIN
             .withArbiterReady(true)
             .withWeight(options.weight())
-            .withRoles(options.roles());
+            .withRoles(options.roles())
+            .withProtocols(new ProtocolVersions(ClusterFeature.OLDEST, ClusterFeature.NEWEST));
     var noPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var self = new Member(id, noPort, MemberState.ALIVE, 0, metadata);
     view = new MemberView(self, inbox, topology::update);

@@ -14,6 +14,7 @@ import io.roster.node.admin.internal.health.HazelcastChecks;
 import io.roster.node.admin.internal.health.LiveView;
 import io.roster.node.admin.internal.health.SchemaUpgrade;
 import io.roster.node.admin.internal.health.StoredWorkChecks;
+import io.roster.node.admin.internal.health.VersionUpgrade;
 import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.workers.InspectionRoutes;
 import io.roster.node.common.internal.Words;
@@ -61,7 +62,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
   void install(AdminRoutes routes, LiveView view, NodeScans scans) {
     var checks = new ListPager<>(NodeView.Check.class, NodeView.Check::name);
     routes.get("/doctor", it -> checks.answerInOrder(it, examine(view, scans, it)));
-    routes.post("/finish-upgrade", _ -> finishUpgrade());
+    routes.post("/finish-upgrade", this::finishUpgrade);
     var types = new ListPager<>(String.class, name -> name);
     routes.get("/types", it -> types.answer(it, messages.names().stream()));
     routes.post("/names/{name}/call", (AdminServer.Keyed) this::call);
@@ -83,11 +84,12 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
   private List<NodeView.Check> examine(LiveView view, NodeScans scans, Request request) {
     var snapshot = view.suspects();
     var checks = new ArrayList<>(Doctor.examine(snapshot));
-    var gone = Splitter.on(',').trimResults().splitToList(request.optional("gone", ""));
     checks.addAll(
-        Doctor.examineNodes(snapshot.members().members(), gone, parts.sickNodes().diagnosis()));
+        Doctor.examineNodes(
+            snapshot.members().members(), gone(request), parts.sickNodes().diagnosis()));
     checks.addAll(Doctor.examineQuorum(parts.quorum()));
     parts.logStatus().map(Doctor::examineLog).ifPresent(checks::addAll);
+    checks.add(new VersionUpgrade(parts).examine());
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
     NameBudget room = NameBudget.of(parts.system());
     checks.add(
@@ -128,20 +130,30 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     return admin.database().filter(Database::awaitsUpgrade);
   }
 
-  private Object finishUpgrade() {
+  private static List<String> gone(Request request) {
+    return Splitter.on(',').trimResults().splitToList(request.optional("gone", ""));
+  }
+
+  private Object finishUpgrade(Request request) throws InterruptedException, ExecutionException {
+    var done = new LinkedHashMap<String, Object>();
     try {
-      Optional<Database> database = oldDatabase();
-      if (database.isPresent()) {
-        new SchemaUpgrade(database.get(), parts.membership().members()).finish();
-        return Map.of("finishing", true, "migrated", true);
+      Optional<Database> database = admin.database();
+      if (oldDatabase().isPresent()) {
+        new SchemaUpgrade(database.orElseThrow(), parts.membership().members()).finish();
+        done.put("migrated", true);
+      } else if (database.isPresent() && database.get().hasOldView()) {
+        database.get().finishUpgrade();
+        done.put("viewReplaced", true);
       }
-      Optional<Database> current = admin.database();
-      if (current.isPresent() && current.get().hasOldView()) {
-        current.get().finishUpgrade();
-        return Map.of("finishing", true, "viewReplaced", true);
+      var log = new VersionUpgrade(parts);
+      if (log.isPending()) {
+        done.put("version", log.finish(gone(request)));
       }
-      admin.standIn().finish();
-      return Map.of("finishing", true);
+      if (done.isEmpty()) {
+        admin.standIn().finish();
+      }
+      done.put("finishing", true);
+      return done;
     } catch (IllegalStateException | StoreException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
     }

@@ -13,6 +13,7 @@ import io.roster.node.log.internal.LogHealth;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.quorum.internal.QuorumHealth;
+import io.roster.node.raftregistry.internal.LogVersion;
 import io.roster.node.raftregistry.internal.handover.Handover;
 import io.roster.node.toolbox.Toolbox;
 import java.util.Optional;
@@ -60,6 +61,10 @@ public record NodeParts(
 
   public Optional<LogStatus> logStatus() {
     return Handover.of(system).logStatus();
+  }
+
+  public Optional<LogVersion> logVersion() {
+    return Handover.of(system).logVersion();
   }
 
   public static Optional<LogHealth> logOf(ProcessSystem system) {

@@ -77,6 +77,8 @@ public record NodeServices(
             GlobalNames.start(
                 system, transport, ports.beforeMonitors(), ports.names(), options.names()));
 
+    Handover.of(system).onLog(version -> version.raiseIfNew(ports.membership()::members));
+
     var toolbox =
         new Toolbox(
             Nodes.start(system, transport, ports.network()),

@@ -21,6 +21,8 @@ import java.util.function.IntConsumer;
  * need the links, so old nodes are accepted while it is up. An old node counts as running if it was
  * up before this node moved to the log, or stays up for {@link #START_MAX}.
  *
+ * <p>Once the log has recorded a version, older nodes could not read it, and never get a link.
+ *
  * <p>A node without voters also needs this, because it can adopt the voters of another node.
  */
 public final class OldNodeRefusal {
@@ -31,14 +33,16 @@ public final class OldNodeRefusal {
   private final Set<NodeId> up = new HashSet<>();
   private final Map<NodeName, NodeId> running = new HashMap<>();
   private int oldest = ClusterFeature.OLDEST;
-  private boolean isOnLog;
+
+  /** Zero until this node has moved to the log. */
+  private int logVersion;
 
   public OldNodeRefusal(Timers timers, IntConsumer onOldest) {
     this.timers = timers;
     this.onOldest = onOldest;
   }
 
-  public static boolean lacksLog(Member member) {
+  private static boolean lacksLog(Member member) {
     return !ClusterFeature.VOTERS_LOG.isIn(member.metadata().protocols().newest());
   }
 
@@ -48,8 +52,8 @@ public final class OldNodeRefusal {
     review();
   }
 
-  public synchronized void movedToLog() {
-    isOnLog = true;
+  public synchronized void followLog(int version) {
+    logVersion = version;
     review();
   }
 
@@ -59,7 +63,7 @@ public final class OldNodeRefusal {
       review();
     } else if (event instanceof MemberEvent.Up && lacksLog(event.member())) {
       up.add(node);
-      var _ = timers.after(isOnLog ? START_MAX : Duration.ZERO, () -> keepsRunning(node));
+      var _ = timers.after(logVersion > 0 ? START_MAX : Duration.ZERO, () -> keepsRunning(node));
       review();
     }
   }
@@ -72,7 +76,9 @@ public final class OldNodeRefusal {
   }
 
   private void review() {
-    boolean refuses = isOnLog && running.values().stream().noneMatch(up::contains);
-    onOldest.accept(refuses ? ClusterFeature.VOTERS_LOG.since() : oldest);
+    boolean refuses =
+        ClusterFeature.LOG_VERSION.isIn(logVersion)
+            || running.values().stream().noneMatch(up::contains);
+    onOldest.accept(refuses ? Math.max(logVersion, oldest) : oldest);
   }
 }

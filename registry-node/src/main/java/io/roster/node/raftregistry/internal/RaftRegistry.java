@@ -46,6 +46,7 @@ public final class RaftRegistry {
 
   private static final Duration BUDGET_GAP = Duration.ofSeconds(1);
 
+  public final LogVersion version;
   private final NameBudget budget;
   private final boolean isVoter;
   private final LogPart logPart;
@@ -84,6 +85,7 @@ public final class RaftRegistry {
             new RegistryData(ports.replica().table, view),
             ports.replica(),
             ports.effects());
+    version = new LogVersion(parts.log(), parts.thread());
     tenures = new RaftTenures(parts, isVoter, this::ownTenureChanged);
     shown = new ShownNames(parts);
     names = new RaftNames(parts, shown);
@@ -220,6 +222,7 @@ public final class RaftRegistry {
       replay = isFirst ? new RegistryData() : null;
       hasShown = !isFirst;
       requireNonNullElse(replay, parts.data()).restore(chunks);
+      version.set(requireNonNullElse(replay, parts.data()).version());
       tenuresChanged();
     }
 
@@ -237,7 +240,9 @@ public final class RaftRegistry {
         hasShown = true;
       }
       requireNonNullElse(replay, parts.data()).apply(change);
-      if (change instanceof RegistryChange.TenureSet
+      if (change instanceof RegistryChange.VersionSet(int raised)) {
+        version.set(raised);
+      } else if (change instanceof RegistryChange.TenureSet
           || change instanceof RegistryChange.TenureEnded) {
         tenuresChanged();
       }
@@ -251,6 +256,7 @@ public final class RaftRegistry {
 
     @Override
     public void statusChanged(LogStatus status) {
+      version.statusChanged(status);
       reviewReadiness();
     }
 

@@ -26,7 +26,7 @@ class OldNodeRefusalTest {
               return () -> true;
             },
             oldest::set);
-    refusal.movedToLog();
+    refusal.followLog(8);
     refusal.require(3);
     refusal.on(new MemberEvent.Up(old(1)));
     assertThat(oldest).hasValue(8);
@@ -40,6 +40,24 @@ class OldNodeRefusalTest {
     refusal.on(new MemberEvent.Down(old(1)));
     refusal.on(new MemberEvent.Up(old(2)));
     assertThat(oldest).as("after a restart").hasValue(8);
+  }
+
+  @Test
+  void a_log_with_a_version_refuses_even_an_old_node_that_keeps_running() {
+    var oldest = new AtomicInteger();
+    var refusal =
+        new OldNodeRefusal(
+            (_, task) -> {
+              task.run();
+              return () -> true;
+            },
+            oldest::set);
+    refusal.on(new MemberEvent.Up(old(1)));
+    refusal.followLog(8);
+    assertThat(oldest).hasValue(2);
+
+    refusal.followLog(9);
+    assertThat(oldest).hasValue(9);
   }
 
   private static Member old(long incarnation) {

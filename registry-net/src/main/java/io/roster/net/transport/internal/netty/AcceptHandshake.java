@@ -87,7 +87,11 @@ final class AcceptHandshake extends Handshake {
       checkNodeCertificate(channel);
       if (hello.protocolMax() < nodeProtocolMin) {
         var expected = "a newer version of Roster, with protocol " + nodeProtocolMin;
-        throw new Failure(RefusalCode.PROTOCOL, expected, "protocol " + hello.protocolMax());
+        var got =
+            "protocol "
+                + hello.protocolMax()
+                + ". The cluster no longer accepts that version: keep the data directory, and start the newer Roster";
+        throw new Failure(RefusalCode.PROTOCOL, expected, got);
       }
     } else if (options.cookieOfClients().isEmpty()) {
       var reason = self + " has neither certificates nor a client secret";

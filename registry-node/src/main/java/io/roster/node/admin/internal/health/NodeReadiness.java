@@ -9,12 +9,12 @@ import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
-import io.roster.node.cluster.internal.OldNodeRefusal;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.quorum.internal.QuorumHealth;
+import io.roster.node.raftregistry.internal.LogVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,9 +97,10 @@ public final class NodeReadiness {
 
   /** A node that is set aside, or too old for the log, must not take the others out of service. */
   private Stream<NodeId> needed() {
+    int firstOfLog = parts.log().isEmpty() ? 0 : ClusterFeature.VOTERS_LOG.since();
+    int oldest = parts.logVersion().map(LogVersion::current).orElse(firstOfLog);
     return parts.membership().members().stream()
-        .filter(Member::isUp)
-        .filter(it -> !OldNodeRefusal.lacksLog(it) || parts.log().isEmpty())
+        .filter(it -> it.isUp() && it.metadata().protocols().newest() >= oldest)
         .map(Member::id)
         .filter(id -> !parts.sickNodes().isAside(id.name()));
   }

@@ -8,12 +8,14 @@ import com.google.gson.JsonObject;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView;
+import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.JsonArgument;
 import io.roster.node.cli.internal.console.ListOptions;
 import io.roster.node.cli.internal.workers.ExportCommand;
 import io.roster.node.common.internal.json.JsonMessages;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -195,20 +197,41 @@ public final class AdminCommands {
   @Command(
       name = "finish-upgrade",
       description = {
-        "Migrates the database, which locks out the nodes of earlier versions for good, and updates its view.",
-        "Without one, lets the new nodes take over the workers, after an old node has failed instead of leaving.",
-        "The failed nodes must be stopped for good. Exits with 1 if an old node is up."
+        "Ends an upgrade, after which nodes of earlier versions are refused for good.",
+        "It raises the version of the voters' log, migrates the database and updates its view.",
+        "In an upgrade from release 1, it lets the new nodes take over the workers, after an old node has failed instead of leaving.",
+        "The failed nodes must be stopped for good. Exits with 1 if an old node is up, or a voter is missing."
       })
-  static int finishUpgrade(@Mixin AdminConsole admin) {
+  static int finishUpgrade(
+      @Mixin AdminConsole admin,
+      @Option(
+              names = "--gone",
+              paramLabel = "NODES",
+              defaultValue = "",
+              description =
+                  "Dead nodes of an earlier version that will not return, separated by commas.")
+          String gone) {
     return admin.post(
-        "/finish-upgrade",
-        "",
-        reply ->
-            reply.has("migrated")
-                ? "the database is migrated; nodes of earlier versions cannot use it"
-                : reply.has("viewReplaced")
-                    ? "the view roster_states is replaced"
-                    : "the new nodes take over; 'doctor' shows the progress");
+        "/finish-upgrade?gone=" + AdminClient.segment(gone), "", AdminCommands::describeUpgrade);
+  }
+
+  private static String describeUpgrade(JsonObject reply) {
+    var lines = new ArrayList<String>();
+    if (reply.has("migrated")) {
+      lines.add("the database is migrated; nodes of earlier versions cannot use it");
+    }
+    if (reply.has("viewReplaced")) {
+      lines.add("the view roster_states is replaced");
+    }
+    if (reply.has("version")) {
+      lines.add(
+          "the cluster has version "
+              + reply.get("version")
+              + "; nodes of earlier versions are refused");
+    }
+    return lines.isEmpty()
+        ? "the new nodes take over; 'doctor' shows the progress"
+        : String.join(System.lineSeparator(), lines);
   }
 
   @Command(

@@ -3,6 +3,7 @@ package io.roster.node.raftregistry.internal.format;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.codec.WireName;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -62,4 +63,8 @@ public sealed interface RegistryChange {
 
   /** Frees the lease's names. */
   record LeaseEnded(LeaseKey key, EndCause cause, String reason) implements RegistryChange {}
+
+  /** A snapshot begins with it, unless the log has its first version. */
+  @WireName(RegistryFormat.VERSION_RECORD)
+  record VersionSet(int version) implements RegistryChange {}
 }

@@ -3,6 +3,7 @@ package io.roster.node.raftregistry.internal.format;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.codec.WireName;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -104,4 +105,8 @@ public sealed interface RegistryCommand {
   /** A lease from the default mode, with some of its {@code total} names. */
   record ImportLease(FrozenLease lease, List<RegistryChange.NameSetTo> names, int total)
       implements RegistryCommand {}
+
+  /** All members and all voters support this version, so the log may use its features. */
+  @WireName(RegistryFormat.VERSION_RECORD)
+  record RaiseVersion(int version) implements RegistryCommand {}
 }

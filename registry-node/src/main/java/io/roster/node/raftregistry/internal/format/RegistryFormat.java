@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.common.internal.Words;
 import java.io.IOException;
@@ -19,9 +20,21 @@ import java.util.stream.Stream;
  * Encodes the records of this package as Protobuf, like the states of workers.
  *
  * <p>Disks keep these bytes. So a record keeps its name, records and enums grow only at their end,
- * and a command keeps its effect. A node proposes something new only when all nodes know it.
+ * and a command keeps its effect. An older voter would stop at a new record, and would silently
+ * ignore a new component or effect. So each of these needs a {@link ClusterFeature}, and is used
+ * only if the log's version has that.
  */
 public final class RegistryFormat {
+
+  /** The version of a log that records none. */
+  public static final int FIRST_VERSION = ClusterFeature.VOTERS_LOG.since();
+
+  /**
+   * The stored name of the records that have the version. Release 6 quotes it when it refuses the
+   * log, so the name has the remedy.
+   */
+  static final String VERSION_RECORD =
+      "Version (the upgrade is finished: keep the files, and start the newer Roster again)";
 
   public static final RegistryWire<RegistryCommand> COMMANDS =
       new RegistryWire<>(RegistryCommand.class);
@@ -31,7 +44,7 @@ public final class RegistryFormat {
       new RegistryWire<>(RegistryChange.class);
   private static final RegistryWire<SnapshotItem> ITEMS = new RegistryWire<>(SnapshotItem.class);
 
-  private static final int VERSION = 1;
+  private static final int CHUNK_FORMAT = 1;
 
   /** The last item of a chunk exceeds this by a few kilobytes. */
   private static final int CHUNK_BYTES = 32 << 10;
@@ -58,7 +71,7 @@ public final class RegistryFormat {
     try {
       ByteString.Output bytes = ByteString.newOutput();
       var out = CodedOutputStream.newInstance(bytes);
-      out.writeUInt32NoTag(VERSION);
+      out.writeUInt32NoTag(CHUNK_FORMAT);
       while (items.hasNext() && out.getTotalBytesWritten() < CHUNK_BYTES) {
         out.writeBytesNoTag(ITEMS.encode(items.next()));
       }
@@ -79,7 +92,10 @@ public final class RegistryFormat {
       CodedInputStream in = chunk.newCodedInput();
       int version = in.readUInt32();
       checkArgument(
-          version == VERSION, "expected a snapshot of version %s, got: %s", VERSION, version);
+          version == CHUNK_FORMAT,
+          "expected a snapshot of version %s, got: %s",
+          CHUNK_FORMAT,
+          version);
       while (!in.isAtEnd()) {
         items.accept(ITEMS.decodeLogged(in.readBytes()));
       }

@@ -33,6 +33,7 @@ import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.quorum.wire.HandoverCodec;
 import io.roster.node.quorum.wire.VoterFrame;
+import io.roster.node.raftregistry.internal.LogVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -415,6 +416,16 @@ public final class Handover implements NameEngine {
   /** Empty while no log decides. Thread-safe. */
   public Optional<LogStatus> logStatus() {
     return Optional.ofNullable(side).filter(_ -> !isInDefaultMode()).map(it -> it.log().status());
+  }
+
+  /** Empty until the node has moved to the log. Thread-safe. */
+  public Optional<LogVersion> logVersion() {
+    return Optional.ofNullable(side).filter(_ -> stage == ON_LOG).map(it -> it.registry.version);
+  }
+
+  /** Calls the listener on the names thread, once the node has moved to the log. Thread-safe. */
+  public void onLog(Consumer<LogVersion> listener) {
+    onStage(_ -> logVersion().ifPresent(listener));
   }
 
   /** Gives up this node's part in decisions, while it still has links. Thread-safe. */

@@ -1,5 +1,6 @@
 package io.roster.node.raftregistry.internal.state;
 
+import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
@@ -8,6 +9,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.internal.collection.PackedMetadata;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.log.internal.message.ByteRecords;
@@ -28,6 +30,7 @@ import io.roster.node.raftregistry.internal.format.RegistryChange.NameSetTo;
 import io.roster.node.raftregistry.internal.format.RegistryChange.OwnerExited;
 import io.roster.node.raftregistry.internal.format.RegistryChange.TenureEnded;
 import io.roster.node.raftregistry.internal.format.RegistryChange.TenureSet;
+import io.roster.node.raftregistry.internal.format.RegistryChange.VersionSet;
 import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import io.roster.node.raftregistry.internal.format.SnapshotItem;
 import java.util.HashMap;
@@ -59,6 +62,7 @@ public final class RegistryData {
   private final SortedMap<NodeId, NodeTenure> tenures = new TreeMap<>();
   private final Map<LeaseKey, LiveLease> leases = new LinkedHashMap<>();
   private final Map<Pid, LiveLease> byPid = new HashMap<>();
+  private int version = RegistryFormat.FIRST_VERSION;
 
   /** {@code owners} has the names of each process, and keeps its last value after the tenure. */
   public record NodeTenure(NodeId node, long number, boolean isLeaving, Map<Pid, NameSet> owners) {}
@@ -93,6 +97,11 @@ public final class RegistryData {
   public RegistryData(RowTable table, Observer observer) {
     this.table = table;
     this.observer = observer;
+  }
+
+  /** The log's version, for {@link ClusterFeature#isIn}. */
+  public int version() {
+    return version;
   }
 
   /** Also finds a name that lookups hide. */
@@ -135,6 +144,14 @@ public final class RegistryData {
 
   public void apply(RegistryChange change) {
     switch (change) {
+      case VersionSet(int next) -> {
+        checkState(
+            next <= ClusterFeature.NEWEST,
+            "expected a log of version %s or lower, got: %s. The upgrade is finished: keep the files, and start the newer Roster again",
+            ClusterFeature.NEWEST,
+            next);
+        version = next;
+      }
       case TenureSet(NodeId node, long number, boolean isLeaving) -> {
         Map<Pid, NameSet> owners = tenure(node).map(NodeTenure::owners).orElseGet(HashMap::new);
         tenures.put(node, new NodeTenure(node, number, isLeaving, owners));
@@ -255,7 +272,10 @@ public final class RegistryData {
 
   /** The changes that build this data from nothing. Read them before the next change. */
   public Iterator<RegistryChange> facts() {
+    List<VersionSet> raised =
+        version == RegistryFormat.FIRST_VERSION ? List.of() : List.of(new VersionSet(version));
     return Iterators.concat(
+        raised.iterator(),
         tenures.values().stream()
             .map(it -> new TenureSet(it.node, it.number, it.isLeaving))
             .toList()
@@ -292,6 +312,7 @@ public final class RegistryData {
   public void restore(List<ByteString> snapshot) {
     var gone = new LinkedHashMap<LeaseKey, LeaseEnded>();
     leases.keySet().forEach(key -> gone.put(key, LeaseClocks.forgottenEnd(key)));
+    version = RegistryFormat.FIRST_VERSION;
     tenures.clear();
     leases.clear();
     byPid.clear();

@@ -169,6 +169,8 @@ public final class RegistryState implements LogState {
           inTenure(proposer, _ -> imported(names, it -> names.forEach(it::add)));
       case RegistryCommand.ImportLease piece ->
           imported(piece.names(), it -> it.add(piece, nowNanos));
+      case RegistryCommand.RaiseVersion(int version) ->
+          version > data.version() ? emit(new RegistryChange.VersionSet(version)) : DONE;
       case Drain() -> inTenure(proposer, it -> emit(new TenureSet(proposer, it.number(), true)));
       case Register it -> inTenure(it.pid().node(), _ -> register(it));
       case Unregister(ProcessName name, Pid pid) -> unregister(name, pid);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
@@ -59,6 +60,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RegistryFormatFuzzTest {
@@ -119,24 +121,42 @@ class RegistryFormatFuzzTest {
           new LeaseClock(KEY, 7, 8, "n"),
           new PastRelease(7, 8));
 
-  /** Disks keep these bytes, so add lines to the file and change none. */
+  /** What version 9 adds. */
+  private static final List<RegistryCommand> COMMANDS_9 =
+      List.of(new RegistryCommand.RaiseVersion(9));
+
+  private static final List<RegistryChange> CHANGES_9 = List.of(new RegistryChange.VersionSet(9));
+
+  /**
+   * Disks keep these bytes, so the file of a released version never changes. A new record or
+   * component belongs to a new version, and to a file of its own.
+   */
   @Test
   void every_record_keeps_its_bytes() throws IOException {
-    assertThat(COMMANDS).hasSameSizeAs(RegistryCommand.class.getPermittedSubclasses());
+    assertThat(Iterables.concat(COMMANDS, COMMANDS_9))
+        .hasSameSizeAs(RegistryCommand.class.getPermittedSubclasses());
     assertThat(DECISIONS).hasSameSizeAs(RegistryDecision.class.getPermittedSubclasses());
-    assertThat(CHANGES).hasSameSizeAs(RegistryChange.class.getPermittedSubclasses());
+    assertThat(Iterables.concat(CHANGES, CHANGES_9))
+        .hasSameSizeAs(RegistryChange.class.getPermittedSubclasses());
     assertThat(ITEMS).hasSameSizeAs(SnapshotItem.class.getPermittedSubclasses());
-    List<String> lines =
-        Streams.concat(
-                COMMANDS.stream().map(RegistryFormat.COMMANDS::encode),
-                DECISIONS.stream().map(RegistryFormat.DECISIONS::encode),
-                CHANGES.stream().map(RegistryFormat.CHANGES::encode),
-                Streams.stream(RegistryFormat.chunksOf(ITEMS.iterator())))
-            .map(it -> HexFormat.of().formatHex(it.toByteArray()))
-            .toList();
 
-    assertThat(lines)
-        .isEqualTo(Resources.readLines(Resources.getResource("registry-log.hex"), UTF_8));
+    assertBytes(
+        "registry-log.hex",
+        Streams.concat(
+            COMMANDS.stream().map(RegistryFormat.COMMANDS::encode),
+            DECISIONS.stream().map(RegistryFormat.DECISIONS::encode),
+            CHANGES.stream().map(RegistryFormat.CHANGES::encode),
+            Streams.stream(RegistryFormat.chunksOf(ITEMS.iterator()))));
+    assertBytes(
+        "registry-log-9.hex",
+        Stream.concat(
+            COMMANDS_9.stream().map(RegistryFormat.COMMANDS::encode),
+            CHANGES_9.stream().map(RegistryFormat.CHANGES::encode)));
+  }
+
+  private static void assertBytes(String file, Stream<ByteString> records) throws IOException {
+    assertThat(records.map(it -> HexFormat.of().formatHex(it.toByteArray())))
+        .isEqualTo(Resources.readLines(Resources.getResource(file), UTF_8));
   }
 
   @Test
@@ -144,6 +164,8 @@ class RegistryFormatFuzzTest {
     fuzz(RegistryFormat.COMMANDS, COMMANDS);
     fuzz(RegistryFormat.DECISIONS, DECISIONS);
     fuzz(RegistryFormat.CHANGES, CHANGES);
+    fuzz(RegistryFormat.COMMANDS, COMMANDS_9);
+    fuzz(RegistryFormat.CHANGES, CHANGES_9);
   }
 
   private static <T> void fuzz(RegistryWire<T> format, List<T> samples) {

@@ -4,11 +4,13 @@ import static io.roster.node.raftregistry.internal.state.StateRig.A;
 import static io.roster.node.raftregistry.internal.state.StateRig.B;
 import static io.roster.node.raftregistry.internal.state.StateRig.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.ReleasedTexts;
@@ -20,6 +22,7 @@ import io.roster.node.raftregistry.internal.format.RegistryCommand.EndLease;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.EndTenure;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.IfTaken;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.MoveLease;
+import io.roster.node.raftregistry.internal.format.RegistryCommand.RaiseVersion;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Register;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Take;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Vouch;
@@ -51,6 +54,27 @@ class RegistryStateTest {
 
   private static Register register(Pid pid) {
     return new Register(NAME, pid, Map.of(), IfTaken.FAIL, Optional.empty(), 0);
+  }
+
+  @Test
+  void the_version_only_grows_and_outlasts_snapshots_and_foundings() {
+    assertThat(rig.view.version()).isEqualTo(8);
+
+    rig.run(new RaiseVersion(9));
+    rig.restartTwin();
+    rig.run(new RaiseVersion(8));
+    assertThat(rig.view.version()).isEqualTo(9);
+
+    rig.found(true);
+    var restored = new RegistryData();
+    restored.restore(rig.snapshot());
+    assertThat(restored.version()).isEqualTo(9);
+  }
+
+  @Test
+  void a_log_of_a_later_version_is_refused_with_the_remedy() {
+    assertThatThrownBy(() -> rig.run(new RaiseVersion(ClusterFeature.NEWEST + 1)))
+        .hasMessageContaining("keep the files, and start the newer Roster again");
   }
 
   @Test

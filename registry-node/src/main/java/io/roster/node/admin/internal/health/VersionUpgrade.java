@@ -1,0 +1,72 @@
+package io.roster.node.admin.internal.health;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import io.roster.net.membership.Member;
+import io.roster.net.wire.ClusterFeature;
+import io.roster.node.admin.Doctor;
+import io.roster.node.admin.NodeView;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.raftregistry.internal.LogVersion;
+import io.roster.node.raftregistry.internal.format.RegistryDecision;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+
+/** The cluster's version for operators, and the last step of an upgrade of the voters' log. */
+public record VersionUpgrade(NodeParts parts) {
+
+  /** Whether the voters' log has an older version than this node. */
+  public boolean isPending() {
+    return parts.logVersion().filter(it -> it.current() < ClusterFeature.NEWEST).isPresent();
+  }
+
+  /**
+   * With voters, the cluster has the version of their log, and otherwise that of its oldest node.
+   */
+  public NodeView.Check examine() {
+    List<Member> up = parts.membership().members().stream().filter(Member::isUp).toList();
+    int oldest =
+        up.stream().mapToInt(VersionUpgrade::versionOf).min().orElse(ClusterFeature.NEWEST);
+    int version = parts.logVersion().map(LogVersion::current).orElse(oldest);
+    List<String> refused =
+        up.stream()
+            .filter(it -> ClusterFeature.LOG_VERSION.isIn(version) && versionOf(it) < version)
+            .map(it -> it.id().name().value())
+            .toList();
+    String detail = "the cluster has version " + version;
+    if (!refused.isEmpty()) {
+      detail += ", and refuses the older nodes " + refused + "; start the newer Roster on them";
+    } else if (oldest < ClusterFeature.NEWEST) {
+      detail += ", and some nodes are not upgraded yet";
+    } else if (isPending()) {
+      detail =
+          Doctor.WARNING
+              + detail
+              + ", so it can be rolled back; run 'roster finish-upgrade' once all nodes are upgraded and you need no rollback";
+    }
+    return new NodeView.Check("version", refused.isEmpty(), detail);
+  }
+
+  private static int versionOf(Member member) {
+    return member.metadata().protocols().newest();
+  }
+
+  /**
+   * Commits this node's version to the log, and returns it.
+   *
+   * @param gone the names of dead members that will not return
+   * @throws IllegalStateException if a node is older, a voter is missing, or the voters fail
+   */
+  public int finish(List<String> gone) throws InterruptedException, ExecutionException {
+    var obstacle =
+        LogVersion.obstacle(parts.logStatus().orElseThrow(), parts.membership().members(), gone);
+    checkState(obstacle.isEmpty(), obstacle.orElse(""));
+    return switch (parts.logVersion().orElseThrow().raise().get()) {
+      case RegistryDecision.Refused(String cause) -> throw new IllegalStateException(cause);
+      case RegistryDecision.Unknown(String cause) ->
+          throw new IllegalStateException(
+              cause + ". The upgrade may still take effect, so do not roll back; try again");
+      default -> ClusterFeature.NEWEST;
+    };
+  }
+}

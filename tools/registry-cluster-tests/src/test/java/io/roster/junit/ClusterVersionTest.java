@@ -1,0 +1,47 @@
+package io.roster.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.net.wire.ClusterFeature;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.raftregistry.internal.handover.Handover;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClusterVersionTest {
+
+  @Test
+  void a_new_log_has_the_newest_version_on_all_nodes_and_after_a_full_restart() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      var _ = cluster.addNode(withVoters("d"));
+      assertNewestVersion(cluster);
+
+      cluster.restartAll();
+      assertNewestVersion(cluster);
+    }
+  }
+
+  @Test
+  void the_log_has_the_newest_version_after_the_quorum_was_turned_on() {
+    try (var cluster = TestCluster.start(3)) {
+      for (String name : List.of("a", "b", "c")) {
+        cluster.leave(name);
+        var _ = cluster.addNode(withVoters(name));
+      }
+      cluster.advance(Duration.ofSeconds(10));
+
+      assertNewestVersion(cluster);
+    }
+  }
+
+  private static NodeOptions withVoters(String name) {
+    return NodeOptions.loopback(name).withQuorum("a", "b", "c");
+  }
+
+  private static void assertNewestVersion(TestCluster cluster) {
+    assertThat(cluster.nodes())
+        .extracting(it -> Handover.of(it.system()).logVersion().orElseThrow().current())
+        .containsOnly(ClusterFeature.NEWEST);
+  }
+}
