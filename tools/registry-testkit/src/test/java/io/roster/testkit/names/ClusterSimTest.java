@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.internal.swim.GossipEffect;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Names with real gossip, skewed clocks and a store that lags and loses records. {@code
@@ -75,6 +77,7 @@ class ClusterSimTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewSeeds")
+  @ValueSource(longs = 97) // the store loses two replies in a row, so one registration times out
   void a_split_without_any_change_changes_nothing(long seed) {
     var run = new Run(seed, 4, 0);
     for (var name : NAMES) {
@@ -82,7 +85,10 @@ class ClusterSimTest {
       node.register(name, node.spawn());
     }
     run.checkAfter(QUIET_MILLIS);
-    // Lost replies of the store can make a registration fail.
+    assertThat(run.names.nodes())
+        .flatMap(node -> node.replies.values())
+        .hasSameSizeAs(NAMES)
+        .hasOnlyElementsOfTypes(Registration.Registered.class, Registration.Unknown.class);
     var owners = run.names.nodes().stream().map(node -> Map.copyOf(node.granted)).toList();
     assertThat(owners).flatMap(Map::values).hasSizeGreaterThan(NAMES.size() / 2);
 
