@@ -6,7 +6,7 @@
 
   <groupId>io.roster</groupId>
   <artifactId>roster</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Roster</name>
   <description>Supervised processes with cluster-wide names, on the JVM</description>
@@ -35,6 +35,8 @@
   </modules>
 
   <properties>
+    <!-- The version, unless -Drevision gives another. Users' POMs name this one. The BOM repeats it. -->
+    <revision>0.1.0-SNAPSHOT</revision>
     <!-- The Java of the build, of nodes and of all tests. The main code of the client's modules has an older one. -->
     <roster.java>25</roster.java>
     <roster.java.client>21</roster.java.client>
@@ -691,6 +693,25 @@
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Maven would install each POM with the unresolved property as its version. After package, so that ./roster does not wait for it. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.roster</groupId>
     <artifactId>roster</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>deploy</artifactId>
@@ -151,6 +151,8 @@
                   <directory>src/image</directory>
                   <excludes>
                     <exclude>*.args</exclude>
+                    <exclude>Dockerfile</exclude>
+                    <exclude>build</exclude>
                   </excludes>
                 </resource>
                 <resource>
@@ -158,6 +160,8 @@
                   <filtering>true</filtering>
                   <includes>
                     <include>*.args</include>
+                    <include>Dockerfile</include>
+                    <include>build</include>
                   </includes>
                 </resource>
               </resources>
@@ -171,6 +175,21 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Jars of an earlier build with another version would be on the node's class path too. -->
+            <id>image-without-old-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete>
+                  <fileset dir="${project.build.directory}/image/lib/roster" includes="proto-*.jar,registry-*.jar" erroronmissingdir="false"/>
+                </delete>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>image-modes</id>
             <phase>package</phase>
             <goals>
@@ -179,7 +198,7 @@
             <configuration>
               <target>
                 <mkdir dir="${project.build.directory}/image/empty"/>
-                <chmod dir="${project.build.directory}/image/bin" perm="755" includes="*"/>
+                <chmod dir="${project.build.directory}/image" perm="755" includes="bin/*,build"/>
               </target>
             </configuration>
           </execution>

@@ -7,10 +7,15 @@
   <!-- No parent: a project that imports this file would also get the parent's versions of JUnit, Logback and others. -->
   <groupId>io.roster</groupId>
   <artifactId>registry-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Roster BOM</name>
   <description>The versions of Roster's artifacts, for import in dependencyManagement</description>
+
+  <properties>
+    <!-- As in the root POM. -->
+    <revision>0.1.0-SNAPSHOT</revision>
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -77,5 +82,26 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <!-- As in the root POM. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

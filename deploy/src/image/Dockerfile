@@ -1,12 +1,12 @@
 # One node of a Roster cluster. The context is deploy/target/image, which `./mvnw package` fills; the build
 # downloads only BASE.
 #
-#   docker build -t roster deploy/target/image
-#   docker build -t roster --build-arg BASE=my-jre-25 deploy/target/image
+#   deploy/target/image/build
+#   deploy/target/image/build --build-arg BASE=my-jre-25
 #
 # BASE is any image with a JDK or JRE 25 or newer on its PATH, and bash.
 ARG BASE=eclipse-temurin:25-jre
-FROM ${BASE}
+FROM $BASE
 
 # Dependencies first: they rarely change, so a new build of Roster keeps their layer.
 COPY lib/dependencies /opt/roster/lib/dependencies
@@ -27,7 +27,7 @@ USER 10001:10001
 VOLUME /var/lib/roster
 WORKDIR /var/lib/roster
 
-ENV PATH=/opt/roster/bin:${PATH} \
+ENV PATH=/opt/roster/bin:$PATH \
     ROSTER_LISTEN_BIND=0.0.0.0 \
     ROSTER_DATA_DIR=/var/lib/roster
 
@@ -36,6 +36,8 @@ ENV PATH=/opt/roster/bin:${PATH} \
 EXPOSE 7001/udp 7001/tcp 7101/tcp 7301/tcp
 
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["/opt/roster/bin/healthcheck"]
+
+LABEL org.opencontainers.image.version="${project.version}"
 
 # SIGTERM leaves gracefully: workers are handed over, names released. Give it time (docker stop -t 40).
 STOPSIGNAL SIGTERM

@@ -91,12 +91,23 @@ record Build(String label, Path root) {
 
   /** The artifacts that the BOM manages. */
   List<String> artifacts() throws IOException {
-    return inBom("<dependency>.*?<artifactId>(.*?)</artifactId>");
+    return Pattern.compile("<dependency>.*?<artifactId>(.*?)</artifactId>", Pattern.DOTALL)
+        .matcher(Files.readString(module("registry-bom").resolve("pom.xml")))
+        .results()
+        .map(found -> found.group(1))
+        .toList();
   }
 
+  /** The folder may also have jars of other versions. The class path tells which was built last. */
   Path jar(String artifact) throws IOException {
-    var version = inBom("<version>(.*?)</version>").getFirst();
-    return module(artifact).resolve("target", artifact + "-" + version + ".jar");
+    var name =
+        classPath().stream()
+            .map(entry -> entry.substring(entry.lastIndexOf(File.separatorChar) + 1))
+            .filter(file -> file.startsWith("registry-core-"))
+            .findFirst()
+            .orElseThrow(
+                () -> new AssertionError("expected the core on the class path of " + root));
+    return module(artifact).resolve("target", name.replace("registry-core", artifact));
   }
 
   /** The class path of {@code ./roster}. */
@@ -117,13 +128,5 @@ record Build(String label, Path root) {
         .filter(folder -> Files.exists(folder.resolve("pom.xml")))
         .findFirst()
         .orElseThrow(() -> new AssertionError("expected the module " + artifact + " in " + root));
-  }
-
-  private List<String> inBom(String regex) throws IOException {
-    return Pattern.compile(regex, Pattern.DOTALL)
-        .matcher(Files.readString(module("registry-bom").resolve("pom.xml")))
-        .results()
-        .map(found -> found.group(1))
-        .toList();
   }
 }
