@@ -12,11 +12,32 @@ permissions:
   contents: read
 
 jobs:
+  # A change gets one job. The nightly checks take too long for that, so each of their stages gets its own.
+  plan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      scripts: ${{ steps.list.outputs.scripts }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        shell: bash
+        run: |
+          case $GITHUB_EVENT_NAME in
+            schedule | workflow_dispatch) scripts=$(bash .ci/long --list | jq -Rnc '[".ci/long " + inputs]') ;;
+            *) scripts='[".ci/run"]' ;;
+          esac
+          echo "scripts=$scripts" >>"$GITHUB_OUTPUT"
+
   ci:
+    needs: plan
+    name: ${{ matrix.script }}
+    strategy:
+      fail-fast: false
+      matrix:
+        script: ${{ fromJSON(needs.plan.outputs.scripts) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
-    env:
-      SCRIPT: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '.ci/long' || '.ci/run' }}
     # The script installs Debian's packages, and creates network namespaces and containers.
     container:
       image: debian:12
@@ -35,12 +56,12 @@ jobs:
       - name: Run the checks
         run: |
           git config --global --add safe.directory "$PWD"
-          bash "$SCRIPT"
+          bash ${{ matrix.script }}
       - name: Keep the reports of a failed run
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports
+          name: reports-${{ strategy.job-index }}
           path: |
             target/ci-logs
             target/ci-reports

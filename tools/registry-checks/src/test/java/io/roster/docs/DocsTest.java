@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that every Java example in the docs equals a region of a test or an example project.
@@ -122,11 +124,34 @@ class DocsTest {
     assertThat(missing).as("tests that %s refers to", document).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {".ci/run", ".ci/long"})
+  void a_script_runs_the_stages_that_it_lists_and_that_the_guide_describes(String script)
+      throws IOException {
+    String code = Files.readString(root.resolve(script));
+    String guide = Files.readString(root.resolve("CONTRIBUTING.md"));
+    String table = found("(?s)stage of `" + script + "`(.*?)\n\n", guide).getFirst();
+
+    var listed = List.of(found("^all=\\((.*)\\)", code).getFirst().split(" ", -1));
+
+    assertThat(Set.copyOf(found("^(?:run_stage|await_job .* has_failed) (\\w+)", code)))
+        .containsExactlyInAnyOrderElementsOf(listed);
+    assertThat(found("^\\| `(\\w+)`", table)).isEqualTo(listed);
+  }
+
   @Test
   void a_region_is_cut_out_and_unindented() {
     String source = "class A {\n  // @start region=r\n  int a;\n    int b;\n\n  // @end\n}\n";
 
     assertThat(cut(source, "r")).isEqualTo("int a;\n  int b;\n");
+  }
+
+  private static List<String> found(String regex, String text) {
+    return Pattern.compile(regex, Pattern.MULTILINE)
+        .matcher(text)
+        .results()
+        .map(it -> it.group(1))
+        .toList();
   }
 
   private String withFile(MatchResult found) {
