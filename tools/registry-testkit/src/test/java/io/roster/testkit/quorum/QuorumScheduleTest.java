@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,7 +49,7 @@ class QuorumScheduleTest {
           new Shape(3, false, List.of(0, 0, 0, 1, 1)),
           new Shape(3, true, List.of(0, 0, 1, 1)));
 
-  private enum Fault {
+  enum Fault {
     SPLIT,
     FLAP,
     BROKEN_LINK,
@@ -72,18 +73,21 @@ class QuorumScheduleTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void a_name_never_has_two_owners_and_a_majority_goes_on(long seed) {
-    var faults = new ArrayList<>(List.of(Fault.values()));
-    faults.addAll(List.of(Fault.SPLIT, Fault.BROKEN_LINK, Fault.BROKEN_LINK, Fault.SPLIT));
-    FaultSchedule.random(
-            new SplittableRandom(seed),
-            faults,
-            FAULTS_BEGIN_WITHIN,
-            Duration.ofMillis(2_500),
-            Duration.ofSeconds(9))
-        .check(seed, QuorumScheduleTest::run);
+    schedule(seed).check(seed, (simulation, schedule) -> run(simulation, schedule, _ -> {}));
   }
 
-  private static void run(Simulation simulation, FaultSchedule<Fault> schedule) {
+  static FaultSchedule<Fault> schedule(long seed) {
+    var faults = new ArrayList<>(List.of(Fault.values()));
+    faults.addAll(List.of(Fault.SPLIT, Fault.BROKEN_LINK, Fault.BROKEN_LINK, Fault.SPLIT));
+    return FaultSchedule.random(
+        new SplittableRandom(seed),
+        faults,
+        FAULTS_BEGIN_WITHIN,
+        Duration.ofMillis(2_500),
+        Duration.ofSeconds(9));
+  }
+
+  static void run(Simulation simulation, FaultSchedule<Fault> schedule, Consumer<QuorumSim> setUp) {
     var shape = SHAPES.get(Math.floorMod(simulation.seed(), SHAPES.size()));
     var cluster =
         new QuorumSim(
@@ -93,6 +97,7 @@ class QuorumScheduleTest {
             SimCluster.limitsOf(simulation.seed()),
             /* hasDisks= */ simulation.seed() % 5 != 0);
     cluster.failOnLoggedExceptions();
+    setUp.accept(cluster);
     simulation.runUntil(
         "all holding the quorum",
         RECOVERY_MAX,

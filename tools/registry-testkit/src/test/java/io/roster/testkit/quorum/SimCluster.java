@@ -6,6 +6,8 @@ import io.roster.junit.internal.SimFolder;
 import io.roster.net.internal.SplitMix;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.testkit.raft.LoggedFailures;
@@ -57,6 +59,11 @@ abstract class SimCluster {
   BiConsumer<SimQuorumNode, Claim> onShown = (_, _) -> {};
 
   Consumer<Owners.Candidate> onRegistered = _ -> {};
+
+  /** Called on the names thread, before it handles the input or performs the effect. */
+  BiConsumer<SimQuorumNode, NamesInput> onInput = (_, _) -> {};
+
+  BiConsumer<SimQuorumNode, NamesEffect> onEffect = (_, _) -> {};
 
   /** {@code voters} gives the number of voters that each node is configured with. */
   SimCluster(

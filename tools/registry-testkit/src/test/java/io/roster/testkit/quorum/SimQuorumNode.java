@@ -238,7 +238,7 @@ final class SimQuorumNode {
   }
 
   void sendToNames(NamesInput input) {
-    namesThread.execute(() -> names.accept(input));
+    namesThread.execute(() -> handle(input));
   }
 
   /** A number for a pid or a registration. */
@@ -254,7 +254,12 @@ final class SimQuorumNode {
   }
 
   void deliver(NamesInput input) {
-    namesThread.deliver(() -> names.accept(input));
+    namesThread.deliver(() -> handle(input));
+  }
+
+  private void handle(NamesInput input) {
+    cluster.onInput.accept(this, input);
+    names.accept(input);
   }
 
   Candidate register(ProcessName name, NamesInput.Mode mode) {
@@ -338,6 +343,7 @@ final class SimQuorumNode {
   }
 
   private void performForNames(NamesEffect effect) {
+    cluster.onEffect.accept(this, effect);
     switch (effect) {
       case NamesEffect.Send(var peers, var message) -> {
         IntSupplier bytes = () -> NamesCodec.encode(message).size();
