@@ -110,7 +110,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
             options.dataDirectory().map(it -> new DiskFolder(it.resolve("log-" + options.name()))));
     var services = NodeServices.start(ports, modules, options, stops);
-    Handover handover = Handover.of(system);
+    Handover handover = services.handover();
     boolean isVoter = options.quorumVoters().contains(options.name());
     handover.setStarting(isVoter);
     handover.onLog(version -> version.onChange(oldNodes::followLog));

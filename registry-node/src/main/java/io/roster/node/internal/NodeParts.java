@@ -60,7 +60,7 @@ public record NodeParts(
   }
 
   public Optional<LogStatus> logStatus() {
-    return Handover.of(system).logStatus();
+    return services.handover().logStatus();
   }
 
   public Optional<LogVersion> logVersion() {

@@ -33,6 +33,8 @@ import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.internal.engine.TableEngine;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.raftregistry.internal.handover.Handover;
@@ -48,6 +50,7 @@ public record NodeServices(
     TopicListeners listeners,
     MessageTypes types,
     GlobalNames names,
+    Handover handover,
     Toolbox toolbox,
     NodeFleet fleet,
     NodeMeters meters,
@@ -70,14 +73,13 @@ public record NodeServices(
     var budget = ByteBudget.of(system);
     RemoteSignals.connect(system, budget, transport, types);
 
-    Handover.install(system, transport, options, ports.logFolder());
+    var context =
+        new NamesContext(system, transport, ports.beforeMonitors(), options.names().resolver());
+    var tableEngine = new TableEngine(context, ports.names());
+    var handover = new Handover(context, tableEngine, options, ports.logFolder());
     var names =
-        stops.push(
-            "names",
-            GlobalNames.start(
-                system, transport, ports.beforeMonitors(), ports.names(), options.names()));
-
-    Handover.of(system).onLog(version -> version.raiseIfNew(ports.membership()::members));
+        stops.push("names", GlobalNames.start(context, tableEngine, handover, options.names()));
+    handover.onLog(version -> version.raiseIfNew(ports.membership()::members));
 
     var toolbox =
         new Toolbox(
@@ -91,8 +93,7 @@ public record NodeServices(
 
     var meters = new NodeMeters(system.node().name().value());
     var messages = new MessageCodec(types, system);
-    var table = LeasedNames.of(system);
-    Replica replica = table.replica();
+    Replica replica = context.replica;
     var fleetPorts =
         new FleetPorts(
             system,
@@ -129,7 +130,9 @@ public record NodeServices(
             transport,
             ports.membership(),
             names,
-            table,
+            LeasedNames.of(system),
+            handover,
+            handover::startLeases,
             quorum,
             toolbox.groups(),
             budget,
@@ -139,8 +142,8 @@ public record NodeServices(
     var own = stops.push("own session", new OwnSession(system.node().name(), registry));
     var locks = LockHolders.of(system);
     return new NodeServices(
-        ports, budget, listeners, types, names, toolbox, fleet, meters, quorum, replica, locks,
-        registry, own);
+        ports, budget, listeners, types, names, handover, toolbox, fleet, meters, quorum, replica,
+        locks, registry, own);
   }
 
   /** Serves the clients at {@code port}. {@code timers} end the polls of their watches. */

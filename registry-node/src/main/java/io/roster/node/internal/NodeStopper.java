@@ -5,7 +5,6 @@ import com.google.common.collect.Comparators;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.raftregistry.internal.handover.Handover;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -146,7 +145,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
     var quorumGivenUp = parts.services().quorum().leave();
     handOverCopies();
     var _ = await(quorumGivenUp, ANNOUNCE_TIMEOUT);
-    await(Handover.of(parts.system()).leave(), ANNOUNCE_TIMEOUT);
+    await(parts.services().handover().leave(), ANNOUNCE_TIMEOUT);
     // The other nodes close their links now. Reconnecting would look like a rejoin.
     parts.transport().stopLinking();
     try {

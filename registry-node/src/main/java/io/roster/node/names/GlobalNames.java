@@ -22,6 +22,9 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.internal.engine.TableEngine;
 import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
@@ -90,7 +93,20 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
       Membership membership,
       NameStore store,
       NamesOptions options) {
-    var part = new NamesPart(system, transport, membership, store, options);
+    var context = new NamesContext(system, transport, membership, options.resolver());
+    var table = new TableEngine(context, store);
+    GlobalNames names = start(context, table, table, options);
+    context.part.execute(table::run);
+    return names;
+  }
+
+  /**
+   * @hidden Internal: only Roster calls it.
+   */
+  public static GlobalNames start(
+      NamesContext context, TableEngine table, NameEngine engine, NamesOptions options) {
+    ProcessSystem system = context.system;
+    var part = new NamesPart(context, table, engine, options);
     part.start();
     var _ = system.extension(LeasedNames.class, () -> part.new ForLeases());
     var _ = system.extension(OwnerSearch.class, () -> part.search);
@@ -236,7 +252,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   public CompletableFuture<Registration> supersedeAsync(ProcessName name, Pid pid, String fence) {
     var checked =
         Claim.checkedMetadata(Objects.requireNonNull(name, "name"), Map.of(Claim.FENCE, fence));
-    return part.register(name, pid, checked, new Mode.Supersede());
+    return part.requests.register(name, pid, checked, new Mode.Supersede());
   }
 
   /**
@@ -424,7 +440,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** The most recent conflicts that this node knows, oldest first. */
   public List<Conflict> conflicts() {
-    return part.conflicts();
+    return part.conflicts.latest();
   }
 
   /**
@@ -459,11 +475,11 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     // Invalid arguments must fail on the caller's thread, also if the gate holds the request.
     Objects.requireNonNull(pid, "pid");
     var checked = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
-    return gate.submit(() -> part.register(name, pid, checked, mode));
+    return gate.submit(() -> part.requests.register(name, pid, checked, mode));
   }
 
   private CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
-    return gate.follow(() -> part.unregister(name, pid));
+    return gate.follow(() -> part.requests.unregister(name, pid));
   }
 
   private Registration await(ProcessName name, CompletableFuture<Registration> outcome) {

@@ -264,6 +264,17 @@ class ArrowsTest {
           .resideInAnyPackage(
               NODE + ".fleet..", "io.roster.worker..", "..hazelcast.internal.workers");
 
+  @ArchTest
+  static final ArchRule only_the_handover_knows_both_name_engines =
+      noClasses()
+          .that()
+          .resideInAPackage(NODE + ".raftregistry..")
+          .and()
+          .resideOutsideOfPackage("..handover")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(".*\\.(TableEngine|NameTable|NameStore)");
+
   private static final Set<String> API = Set.of("identity", "time", "signal", "naming", "process");
 
   /** Inside the core: each package, and what it may import of the others. */

@@ -3,7 +3,6 @@ package io.roster.node.leases.internal;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Scheduler;
-import io.roster.core.process.ProcessSystem;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Decides leases in place of {@code ClientLeases}. It runs on the names thread. */
@@ -39,15 +37,9 @@ public interface LeaseEngine {
     CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys);
   }
 
-  /** An extension of the process system, to be installed before the leases start. */
-  record Choice(BiFunction<Ports, DefaultMode, Front> create) {
-    static Choice of(ProcessSystem system) {
-      return system.extension(
-          Choice.class,
-          () -> {
-            throw new IllegalStateException("invariant: the names start before the leases");
-          });
-    }
+  /** Starts the front of a node. */
+  interface Factory {
+    Front start(Ports ports, DefaultMode first);
   }
 
   void handle(ClientLeaseInput input);

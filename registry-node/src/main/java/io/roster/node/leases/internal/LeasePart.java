@@ -113,9 +113,9 @@ final class LeasePart {
     var machine = new ClientLeases(system.node(), resources, part.nowNanos());
     machine.observe(directory);
     engine =
-        LeaseEngine.Choice.of(system)
-            .create()
-            .apply(
+        ports
+            .leaseEngine()
+            .start(
                 new LeaseEngine.Ports(resources, directory, this::perform),
                 new LeaseEngine.DefaultMode(machine, part, processes));
     newWork = new NewWorkQueue(part, isBehind, this::handle, pending::complete);

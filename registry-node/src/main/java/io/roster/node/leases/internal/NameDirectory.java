@@ -113,7 +113,7 @@ public final class NameDirectory {
     membership = ports.membership();
     names = ports.names();
     groups = ports.groups();
-    engine = ports.table().engine();
+    engine = ports.nameEngine();
     replica = ports.table().replica();
     search = OwnerSearch.of(ports.system());
     needsQuorum = ports.quorum().isEnabled();

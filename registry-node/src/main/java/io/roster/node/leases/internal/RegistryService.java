@@ -23,6 +23,7 @@ import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,8 @@ public final class RegistryService implements AutoCloseable {
       Membership membership,
       GlobalNames names,
       LeasedNames table,
+      NameEngine nameEngine,
+      LeaseEngine.Factory leaseEngine,
       Tenure quorum,
       Groups groups,
       ByteBudget budget,

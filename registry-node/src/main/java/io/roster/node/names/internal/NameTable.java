@@ -231,9 +231,6 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         repairNanos = repairs.isEmpty() ? state.nowNanos + REPAIR_NANOS : repairNanos;
         repairs.add(affected);
       }
-      case NamesInput.QuorumHeld _,
-          NamesInput.QuorumLost _,
-          NamesInput.OwnersEnded _ -> {} // for the log
       case NamesInput.Scanned(var held) -> store.scanned(held);
       case NamesInput.FromLeases news -> fromLeases(news);
     }

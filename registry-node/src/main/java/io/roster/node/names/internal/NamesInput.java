@@ -8,11 +8,14 @@ import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.table.Reservations;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** An input of a {@link NameTable}. */
 public sealed interface NamesInput {
+
+  /** What the registry on the voters' log handles too. */
+  sealed interface Common extends NamesInput {}
+
   /** Registers a local process. The sender must report its exit with {@link Exited}. */
   record Register(
       long request,
@@ -22,13 +25,13 @@ public sealed interface NamesInput {
       Mode mode,
       long hybridTime,
       long deadlineNanos)
-      implements NamesInput {}
+      implements Common {}
 
-  record Unregister(long request, ProcessName name, Pid pid) implements NamesInput {}
+  record Unregister(long request, ProcessName name, Pid pid) implements Common {}
 
-  record Exited(Pid pid) implements NamesInput {}
+  record Exited(Pid pid) implements Common {}
 
-  record Received(NodeId from, NamesMessage message) implements NamesInput {}
+  record Received(NodeId from, NamesMessage message) implements Common {}
 
   /** Sends the changes now, because a message that refers to them follows. */
   record Flush() implements NamesInput {}
@@ -37,9 +40,9 @@ public sealed interface NamesInput {
 
   record LinkDown(NodeId peer) implements NamesInput {}
 
-  record MemberUp(NodeId node) implements NamesInput {}
+  record MemberUp(NodeId node) implements Common {}
 
-  record MemberDown(NodeId node) implements NamesInput {}
+  record MemberDown(NodeId node) implements Common {}
 
   /** The result of a {@link NamesEffect.Submit}. */
   record Stored(long ticket, StoreAnswer answer) implements NamesInput {}
@@ -48,14 +51,6 @@ public sealed interface NamesInput {
   record StoreRepaired(Predicate<ProcessName> affected) implements NamesInput {}
 
   record Scanned(List<StoredName.Held> held) implements NamesInput {}
-
-  /** The quorum lease has begun, or its end or the other possible holders have changed. */
-  record QuorumHeld(long untilNanos, Set<NodeId> otherHolders) implements NamesInput {}
-
-  record QuorumLost() implements NamesInput {}
-
-  /** The grace period after {@link QuorumLost} is over. */
-  record OwnersEnded() implements NamesInput {}
 
   /** What the leases of clients tell the table. See {@code Reservations}. */
   sealed interface FromLeases extends NamesInput {}

@@ -22,6 +22,7 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.raftregistry.internal.format.RegistryChange;
 import io.roster.node.raftregistry.internal.format.RegistryFormat;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * The registry of one node on the voters' log: its view of the log, and the engines of its names
  * and leases. {@code docs/contributors/internals/raft-registry.md} specifies it.
  */
-public final class RaftRegistry {
+public final class RaftRegistry implements NameEngine {
 
   private static final Duration BUDGET_GAP = Duration.ofSeconds(1);
 
@@ -71,7 +72,7 @@ public final class RaftRegistry {
       NameBudget budget,
       Function<LogView, LogPart> log) {}
 
-  public RaftRegistry(Setup setup, NameEngine.Ports ports) {
+  public RaftRegistry(Setup setup, Ports ports) {
     budget = setup.budget();
     isVoter = setup.voters().contains(setup.self().name());
     logPart = setup.log().apply(view);
@@ -96,6 +97,7 @@ public final class RaftRegistry {
     tenures.resume(tenure);
   }
 
+  @Override
   public Transport.FrameListener start(Transport.FrameListener next) {
     parts.thread().execute(this::announceBudget);
     return logPart.start(next);
@@ -127,7 +129,8 @@ public final class RaftRegistry {
                 List.copyOf(members), new NamesMessage.Budget(budget.ownLimitBytes())));
   }
 
-  public void handle(NamesInput input) {
+  @Override
+  public void handle(NamesInput.Common input) {
     switch (input) {
       case NamesInput.Register it -> names.register(it);
       case NamesInput.Unregister(long request, var name, Pid pid) ->
@@ -143,9 +146,6 @@ public final class RaftRegistry {
           reviewReadiness();
         }
       }
-      case NamesInput.QuorumHeld held -> tenures.renewed(held);
-      case NamesInput.QuorumLost() -> tenures.lost();
-      case NamesInput.OwnersEnded() -> tenures.ownersEnded();
       case NamesInput.MemberUp(NodeId node) -> {
         members.add(node);
         shown.show(node);
@@ -156,14 +156,29 @@ public final class RaftRegistry {
         parts.replica().table.complete.remove(node);
         shown.memberDown(node);
       }
-      default -> {} // for the name table and its store
+      case NamesInput.Received _ -> {} // from a peer that still runs its name table
     }
+  }
+
+  /** The quorum lease has begun, or its end or the other possible holders have changed. */
+  public void quorumHeld(TenureEffect.Held held) {
+    tenures.renewed(held);
+  }
+
+  public void quorumLost() {
+    tenures.lost();
+  }
+
+  /** The grace period after {@link #quorumLost} is over. */
+  public void ownersEnded() {
+    tenures.ownersEnded();
   }
 
   public void setStarting(boolean isStarting) {
     logPart.holdTime(isStarting);
   }
 
+  @Override
   public void catchUp(Duration timeout, Consumer<Boolean> then) {
     parts
         .thread()

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.names.internal.NamesEffect;
-import io.roster.node.names.internal.NamesInput;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.BeginTenure;
@@ -36,7 +36,7 @@ final class RaftTenures {
   private final Map<EndTenure, Long> seenNanos = new HashMap<>();
 
   private final Set<EndTenure> ending = new HashSet<>();
-  private NamesInput.@Nullable QuorumHeld held;
+  private TenureEffect.@Nullable Held held;
   private @Nullable NodeTenure own;
   private boolean isBeginning;
   private int losses;
@@ -58,7 +58,7 @@ final class RaftTenures {
     return Optional.ofNullable(own);
   }
 
-  void renewed(NamesInput.QuorumHeld next) {
+  void renewed(TenureEffect.Held next) {
     held = next;
     parts.queue().holdUntil(next.untilNanos(), own != null);
     if (own == null) {
@@ -129,7 +129,7 @@ final class RaftTenures {
   /**
    * A round that is sent after a tenure has begun omits its node only when its owners have ended.
    */
-  private void endOmitted(NamesInput.QuorumHeld round) {
+  private void endOmitted(TenureEffect.Held round) {
     long sentNanos = round.untilNanos() - TenureTiming.HOLD.toNanos();
     seenNanos.forEach(
         (end, nanos) -> {

@@ -14,11 +14,11 @@ import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.names.internal.NamesEffect;
-import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.BeginTenure;
@@ -79,7 +79,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
   /** A majority grants the round that was sent at this time. */
   void renew(long sentNanos, NodeId... holders) {
     tenures.renewed(
-        new NamesInput.QuorumHeld(sentNanos + TenureTiming.HOLD.toNanos(), Set.of(holders)));
+        new TenureEffect.Held(sentNanos + TenureTiming.HOLD.toNanos(), Set.of(holders)));
   }
 
   ByteString apply(NodeId proposer, RegistryCommand command) {

@@ -30,6 +30,7 @@ import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.quorum.internal.protocol.TenureMachine;
 import io.roster.node.quorum.internal.protocol.TenureStatus;
 import io.roster.node.quorum.wire.QuorumCodec;
+import io.roster.node.raftregistry.internal.RaftRegistry;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.SimScheduler;
 import java.time.Duration;
@@ -117,7 +118,13 @@ final class SimQuorumNode {
       var replica = new Replica(table.table(), new WorkerNames(id));
       var ports = new NameEngine.Ports(namesThread, replica, this::performForNames);
       log = Optional.of(new SimLog(cluster, this, ports, thirdThread));
-      names = log.orElseThrow().registry::handle;
+      RaftRegistry registry = log.orElseThrow().registry;
+      names =
+          input -> {
+            if (input instanceof NamesInput.Common common) {
+              registry.handle(common);
+            }
+          };
     }
     lines = new SimLines(cluster, this, namesThread);
     table.followWaiters(lines.table::hasLine);
@@ -241,6 +248,10 @@ final class SimQuorumNode {
     namesThread.execute(() -> handle(input));
   }
 
+  private void sendToRegistry(Consumer<RaftRegistry> news) {
+    namesThread.execute(() -> news.accept(log.orElseThrow().registry));
+  }
+
   /** A number for a pid or a registration. */
   long nextSerial() {
     return ++serial;
@@ -315,11 +326,10 @@ final class SimQuorumNode {
   private void performForTenure(TenureEffect effect) {
     switch (effect) {
       case TenureEffect.Send(var to, var message) -> send(to, message);
-      case TenureEffect.Held(long until, var others) ->
-          sendToNames(new NamesInput.QuorumHeld(until, others));
+      case TenureEffect.Held held -> sendToRegistry(it -> it.quorumHeld(held));
       case TenureEffect.Lost() -> {
         isInGrace = true;
-        sendToNames(new NamesInput.QuorumLost());
+        sendToRegistry(RaftRegistry::quorumLost);
       }
       case TenureEffect.Publish(var next) -> {
         cluster.simulation.note(() -> id + ": " + next);
@@ -333,7 +343,7 @@ final class SimQuorumNode {
         isInGrace = false;
         warned.forEach(this::kill);
         warned.clear();
-        sendToNames(new NamesInput.OwnersEnded());
+        sendToRegistry(RaftRegistry::ownersEnded);
       }
       case TenureEffect.Left() -> {
         cluster.simulation.note(() -> id + " has left");

@@ -36,8 +36,6 @@ public interface LeasedNames {
   /** Sets the listener for {@link NamesEffect.Displaced}. It runs on the names thread. */
   void onDisplaced(Consumer<Claim> listener);
 
-  NameEngine engine();
-
   Replica replica();
 
   /** The part that runs the names. */

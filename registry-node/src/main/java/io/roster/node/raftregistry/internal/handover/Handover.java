@@ -24,13 +24,17 @@ import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.file.LogFolder;
-import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
-import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.engine.EngineSwitch;
 import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.internal.engine.TableEngine;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.wire.HandoverCodec;
 import io.roster.node.quorum.wire.VoterFrame;
 import io.roster.node.raftregistry.internal.LogVersion;
@@ -43,17 +47,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides when a node moves to the voters' log, which it never leaves. It runs on the names thread.
- * {@code docs/contributors/internals/raft-registry.md} specifies it.
+ * Moves a node from the {@link TableEngine} to the voters' log, which it never leaves, and passes
+ * each input to the engine that is in charge. It runs on the names thread. {@code
+ * docs/contributors/internals/raft-registry.md} specifies it.
  */
 public final class Handover implements NameEngine {
   private static final Logger LOG = Loggers.of(Handover.class);
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private final Node node;
-  private final Ports ports;
-  private final NameTable table;
-  private final NamesSwitch names;
+  private final NamesContext context;
+  private final TableEngine table;
   private final Tenure configured;
   private final PeerStages peers = new PeerStages();
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -62,7 +66,7 @@ public final class Handover implements NameEngine {
   private volatile @Nullable LogSide side;
   private volatile @Nullable LeasesSwitch leases;
   private @Nullable NodeImport running;
-  private NamesInput.@Nullable QuorumHeld held;
+  private TenureEffect.@Nullable Held held;
   private boolean hasEverHeld;
   private boolean hasMetDefaultMode;
   private Consumer<HandoverStage> onStage = _ -> {};
@@ -70,51 +74,50 @@ public final class Handover implements NameEngine {
   record Node(
       ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {}
 
-  private Handover(Node node, Ports ports, NameTable table) {
-    this.node = node;
-    this.ports = ports;
+  /** Create it before the names start. */
+  public Handover(
+      NamesContext context, TableEngine table, NodeOptions options, Optional<LogFolder> folder) {
+    this.context = context;
     this.table = table;
-    names = new NamesSwitch(table, ports.part(), ports.effects());
+    node = new Node(context.system, context.transport, options, folder);
     configured = Tenure.of(node.system);
     stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
-    var _ =
-        node.system.extension(
-            LeaseEngine.Choice.class, () -> new LeaseEngine.Choice(this::startLeases));
-  }
-
-  /** Call it before the names start. */
-  public static void install(
-      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {
     if (options.quorumVoters().isEmpty() && folder.filter(LogFile::retire).isPresent()) {
       LOG.warn(
           "{}: has no --quorum, so it has retired the log in {}",
-          system.node(),
+          node.system.node(),
           folder.get().path());
     }
-    var node = new Node(system, transport, options, folder);
-    var _ =
-        system.extension(
-            Choice.class, () -> new Choice((ports, table) -> new Handover(node, ports, table)));
   }
 
-  /** Call it after the names of a node have started. */
+  /** For the command line and tests, which have only a {@code RosterNode}. */
   public static Handover of(ProcessSystem system) {
-    return (Handover) LeasedNames.of(system).engine();
+    return system.extension(
+        Handover.class,
+        () -> {
+          throw new IllegalStateException("expected a cluster node, got: " + system.node());
+        });
   }
 
   @Override
   public Transport.FrameListener start(Transport.FrameListener next) {
-    frames = next;
+    var _ = node.system.extension(Handover.class, () -> this);
+    Consumer<NodeId> linkUp = peer -> context.part.execute(() -> linkUp(peer));
+    node.transport.onLinks(
+        Transport.LinkListener.of(
+            linkUp, peer -> context.part.execute(() -> peers.linked.remove(peer))));
+    node.transport.peers().forEach(linkUp);
+    frames = table.start(next);
     if (configured.isEnabled()) {
       var _ = startLog(configured);
     } else {
-      ports.part().execute(names::start);
+      context.part.execute(table::run);
     }
     return this::receive;
   }
 
-  private LeaseEngine.Front startLeases(LeaseEngine.Ports ofLeases, LeaseEngine.DefaultMode first) {
-    var started = new LeasesSwitch(ofLeases, first, ports.part(), this::mayServe);
+  public LeaseEngine.Front startLeases(LeaseEngine.Ports ofLeases, LeaseEngine.DefaultMode first) {
+    var started = new LeasesSwitch(ofLeases, first, context.part, this::mayServe);
     if (!configured.isEnabled()) {
       started.thread.execute(started.inputs::start);
     }
@@ -133,20 +136,20 @@ public final class Handover implements NameEngine {
   }
 
   private LogSide startLog(Tenure tenure) {
-    var started = new LogSide(node, tenure, ports, table, this);
+    var started = new LogSide(node, tenure, context, this);
     side = started;
     frames = started.start(frames);
-    ports.part().execute(this::tick);
+    context.part.execute(this::tick);
     return started;
   }
 
   private void receive(NodeId from, Frame frame) {
     if (ReleasedPeers.isQuorumFrame(frame.payload())) {
-      ports.part().execute(() -> metOlder(from));
+      context.part.execute(() -> metOlder(from));
     } else if (VoterFrame.HANDOVER.matches(frame.payload())) {
       try {
         HandoverCodec.Progress progress = HandoverCodec.decode(frame.payload());
-        ports.part().execute(() -> heard(from, progress));
+        context.part.execute(() -> heard(from, progress));
       } catch (WireException e) {
         LOG.warn("node {}: {}", from, e.getMessage());
       }
@@ -188,25 +191,26 @@ public final class Handover implements NameEngine {
     }
   }
 
+  private void linkUp(NodeId peer) {
+    peers.linked.add(peer);
+    announce(peer);
+  }
+
   @Override
-  public void handle(NamesInput input) {
-    if (input instanceof NamesInput.LinkUp(NodeId peer)) {
-      announce(peer);
-    } else if (input instanceof NamesInput.Received(NodeId from, NamesMessage.Digest _)) {
+  public void handle(NamesInput.Common input) {
+    if (input instanceof NamesInput.Received(NodeId from, NamesMessage.Digest _)) {
       metDefaultMode(from);
     }
     if (stage == ON_LOG) {
       toLog(input);
     } else if (follow(input)) {
-      names.handle(input);
+      table.handle(input);
     }
   }
 
   /** Returns whether the name table needs the input too. */
-  private boolean follow(NamesInput input) {
+  private boolean follow(NamesInput.Common input) {
     switch (input) {
-      case NamesInput.LinkUp(NodeId peer) -> peers.linked.add(peer);
-      case NamesInput.LinkDown(NodeId peer) -> peers.linked.remove(peer);
       case NamesInput.MemberUp(NodeId member) -> {
         peers.members.add(member);
         toLog(input);
@@ -224,30 +228,46 @@ public final class Handover implements NameEngine {
           when isInDefaultMode()
               && !mayServe()
               && !requireNonNull(leases).isProcessOfLease(it.pid()) -> {
-        names.refuse(it, NodeCondition.NO_QUORUM);
+        table.refuse(it, NodeCondition.NO_QUORUM);
         return false;
-      }
-      case NamesInput.QuorumHeld it -> {
-        held = it;
-        hasEverHeld = true;
-        if (!stage.hasNothingToImport()) {
-          table.table().doubts.renewed(it.untilNanos(), it.otherHolders());
-        }
-        ports.part().execute(this::review);
-      }
-      case NamesInput.QuorumLost() -> {
-        held = null;
-        table.table().doubts.quorumLost();
-        Optional.ofNullable(running).ifPresent(NodeImport::quorumLost);
       }
       default -> {}
     }
     return true;
   }
 
-  private void toLog(NamesInput input) {
+  private void toLog(NamesInput.Common input) {
     if (side != null) {
       side.registry.handle(input);
+    }
+  }
+
+  void quorumHeld(TenureEffect.Held next) {
+    if (stage == ON_LOG) {
+      requireNonNull(side).registry.quorumHeld(next);
+      return;
+    }
+    held = next;
+    hasEverHeld = true;
+    if (!stage.hasNothingToImport()) {
+      context.replica.table.doubts.renewed(next.untilNanos(), next.otherHolders());
+    }
+    context.part.execute(this::review);
+  }
+
+  void quorumLost() {
+    if (stage == ON_LOG) {
+      requireNonNull(side).registry.quorumLost();
+      return;
+    }
+    held = null;
+    context.replica.table.doubts.quorumLost();
+    Optional.ofNullable(running).ifPresent(NodeImport::quorumLost);
+  }
+
+  void ownersEnded() {
+    if (stage == ON_LOG) {
+      requireNonNull(side).registry.ownersEnded();
     }
   }
 
@@ -272,7 +292,7 @@ public final class Handover implements NameEngine {
           "{}: decides names without the voters until all nodes have --quorum", node.system.node());
       var _ = requireNonNull(side).view().apart();
       enter(DEFAULT_MODE);
-      names.start();
+      table.run();
       ofLeases.inputs.start();
     }
   }
@@ -285,10 +305,10 @@ public final class Handover implements NameEngine {
 
   private void tick() {
     if (stage != ON_LOG) {
-      ports.part().after(TICK, this::tick);
+      context.part.after(TICK, this::tick);
       peers.linked.forEach(this::announce);
       String reason = EngineSwitch.MOVING + obstacle();
-      names.failLate(ports.part().nowNanos(), reason);
+      table.failLate(context.part.nowNanos(), reason);
       Optional.ofNullable(leases)
           .ifPresent(it -> it.thread.execute(() -> it.inputs.failLate(reason)));
       review();
@@ -309,7 +329,7 @@ public final class Handover implements NameEngine {
       return;
     }
     LogSide log = requireNonNull(side);
-    boolean holds = held != null && ports.part().nowNanos() < held.untilNanos();
+    boolean holds = held != null && context.part.nowNanos() < held.untilNanos();
     // A voter is silent after its start, so it has met the others before it holds the quorum.
     boolean mayBegin = holds && configured.voters().contains(node.system.node().name());
     peers.forgetGone(it -> held == null || held.otherHolders().contains(it));
@@ -331,7 +351,7 @@ public final class Handover implements NameEngine {
     } else if (running != null) {
       HandoverStage reached = running.proceed(holds);
       if (reached == ON_LOG) {
-        running.finish(ofLeases, ports.effects());
+        running.finish(ofLeases, context::perform);
         running = null;
         LOG.info("{}: has moved its names and leases to the voters' log", node.system.node());
         moveToLog(log, ofLeases);
@@ -346,10 +366,10 @@ public final class Handover implements NameEngine {
     enter(IMPORTS_OWN);
     Consumer<LeasesSwitch.Remains> stopNames =
         remains -> {
-          names.stop(remains.processes());
+          table.stop(remains.processes());
           running =
               new NodeImport(
-                  new ImportCommands(node.system.node(), table.table(), remains),
+                  new ImportCommands(node.system.node(), context.replica.table, remains),
                   log,
                   peers,
                   this::review);
@@ -358,14 +378,14 @@ public final class Handover implements NameEngine {
     ofLeases.thread.execute(
         () -> {
           LeasesSwitch.Remains remains = ofLeases.stop();
-          ports.part().execute(() -> stopNames.accept(remains));
+          context.part.execute(() -> stopNames.accept(remains));
         });
   }
 
   private void moveToLog(LogSide log, LeasesSwitch ofLeases) {
     enter(ON_LOG);
-    Optional.ofNullable(held).ifPresent(this::toLog);
-    names.continueOn(this::toLog);
+    Optional.ofNullable(held).ifPresent(log.registry::quorumHeld);
+    table.continueOn(log.registry);
     ofLeases.continueOn(log.registry);
   }
 
@@ -385,26 +405,30 @@ public final class Handover implements NameEngine {
 
   /** Adds a listener for the present stage and all later ones. Thread-safe. */
   public void onStage(Consumer<HandoverStage> listener) {
-    ports
-        .part()
-        .execute(
-            () -> {
-              onStage = onStage.andThen(listener);
-              listener.accept(stage);
-            });
+    context.part.execute(
+        () -> {
+          onStage = onStage.andThen(listener);
+          listener.accept(stage);
+        });
   }
 
-  @Override
-  public boolean isInDefaultMode() {
+  /** Whether the name table and the name store decide. Thread-safe. */
+  boolean isInDefaultMode() {
     return stage == DEFAULT_MODE;
   }
 
   @Override
   public void catchUp(Duration timeout, Consumer<Boolean> then) {
-    if (stage == ON_LOG) {
-      requireNonNull(side).registry.catchUp(timeout, then);
+    NameEngine engine = stage == ON_LOG ? requireNonNull(side).registry : table;
+    engine.catchUp(timeout, then);
+  }
+
+  @Override
+  public void find(StoreOperation find, Consumer<StoreAnswer> done) {
+    if (isInDefaultMode()) {
+      table.find(find, done);
     } else {
-      ports.part().execute(() -> then.accept(false));
+      NameEngine.super.find(find, done);
     }
   }
 

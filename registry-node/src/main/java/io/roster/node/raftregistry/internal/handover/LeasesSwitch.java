@@ -17,6 +17,7 @@ import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect.Reply;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.LeaseReplies;
+import io.roster.node.names.internal.engine.EngineSwitch;
 import io.roster.node.raftregistry.internal.RaftRegistry;
 import io.roster.node.raftregistry.internal.state.RegistryData;
 import java.util.ArrayList;

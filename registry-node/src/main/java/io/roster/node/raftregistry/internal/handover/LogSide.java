@@ -10,13 +10,13 @@ import io.roster.node.health.internal.SickNodes;
 import io.roster.node.log.internal.LogView;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.log.internal.host.LogPart;
-import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
-import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.engine.NamesContext;
 import io.roster.node.quorum.internal.QuorumPart;
 import io.roster.node.quorum.internal.Tenure;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.raftregistry.internal.RaftRegistry;
 import io.roster.node.raftregistry.internal.state.RegistryState;
 import java.util.function.Consumer;
@@ -31,22 +31,17 @@ final class LogSide {
   private @Nullable StagedView view;
   private @Nullable LogPart logPart;
 
-  LogSide(
-      Handover.Node node,
-      Tenure tenure,
-      NameEngine.Ports ports,
-      NameTable table,
-      Handover handover) {
+  LogSide(Handover.Node node, Tenure tenure, NamesContext names, Handover handover) {
     this.tenure = tenure;
     ProcessSystem system = node.system();
-    Scheduler thread = ports.part();
+    Scheduler thread = names.part;
     var listener =
         new QuorumPart.Listener(
             (until, holders) ->
-                thread.execute(() -> handover.handle(new NamesInput.QuorumHeld(until, holders))),
-            () -> thread.execute(() -> handover.handle(new NamesInput.QuorumLost())),
-            () -> thread.execute(() -> handover.handle(new NamesInput.OwnersEnded())));
-    quorum = new QuorumPart(system, node.transport(), tenure, listener, table::localOwners);
+                thread.execute(() -> handover.quorumHeld(new TenureEffect.Held(until, holders))),
+            () -> thread.execute(handover::quorumLost),
+            () -> thread.execute(handover::ownersEnded));
+    quorum = new QuorumPart(system, node.transport(), tenure, listener, names.table::localOwners);
     var setup =
         new LogPart.Setup(
             node.options().cluster(),
@@ -66,14 +61,14 @@ final class LogSide {
             case NamesEffect.EndOwners(var owners) -> owners.forEach(tenure::end);
             // Its digests would contradict those of the name table.
             case NamesEffect.Send _ when handover.isInDefaultMode() -> {}
-            default -> ports.effects().accept(effect);
+            default -> names.perform(effect);
           }
         };
     registry =
         new RaftRegistry(
             new RaftRegistry.Setup(
                 system.node(), tenure.voters(), HybridClock.system(), NameBudget.of(system), log),
-            new NameEngine.Ports(thread, ports.replica(), effects));
+            new NameEngine.Ports(thread, names.replica, effects));
     SickNodes sick = SickNodes.of(system);
     sick.onChange(() -> requireNonNull(logPart).giveWay(sick.isAside(system.node().name())));
   }

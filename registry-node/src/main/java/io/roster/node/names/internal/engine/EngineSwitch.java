@@ -1,4 +1,4 @@
-package io.roster.node.raftregistry.internal.handover;
+package io.roster.node.names.internal.engine;
 
 import com.google.common.collect.Maps;
 import io.roster.core.machine.Host;
@@ -16,13 +16,13 @@ import java.util.function.Predicate;
  * Passes inputs to a machine of the default mode, and later to its successor. Requests wait in
  * between, and the successor repeats those without a reply. Confined to the machine's thread.
  */
-final class EngineSwitch<I, E> {
+public final class EngineSwitch<I, E> {
   /** Further requests fail at once. */
   static final int WAITING_MAX = 200_000;
 
   static final Duration WAIT = Duration.ofSeconds(10);
 
-  static final String MOVING = "the node is moving to the voters' log";
+  public static final String MOVING = "the node is moving to the voters' log";
 
   private final Scheduler thread;
   private final Host<I, E> host;
@@ -36,7 +36,7 @@ final class EngineSwitch<I, E> {
 
   private record Request<I>(I input, long deadlineNanos, Runnable fail) {}
 
-  EngineSwitch(Machine<I, E> machine, Scheduler thread, Consumer<E> effects) {
+  public EngineSwitch(Machine<I, E> machine, Scheduler thread, Consumer<E> effects) {
     this.thread = thread;
     var whileRunning =
         new Machine<I, E>() {
@@ -58,33 +58,33 @@ final class EngineSwitch<I, E> {
     host = new Host<>(whileRunning, thread, effects);
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return isRunning;
   }
 
-  void start() {
+  public void start() {
     isRunning = true;
     peers.values().forEach(host::handle);
     unanswered().forEach(host::handle);
   }
 
-  void stop() {
+  public void stop() {
     isRunning = false;
     long soonest = thread.nowNanos() + WAIT.toNanos();
     requests.replaceAll((_, it) -> new Request<>(it.input, soonest, it.fail));
   }
 
   /** Only a running machine gets it. */
-  void tell(I input) {
+  public void tell(I input) {
     host.handle(input);
   }
 
-  void tellOfPeer(Object key, boolean isUp, I input) {
+  public void tellOfPeer(Object key, boolean isUp, I input) {
     peers.compute(key, (_, _) -> isUp ? input : null);
     tell(input);
   }
 
-  void ask(long ticket, I input, Runnable fail) {
+  public void ask(long ticket, I input, Runnable fail) {
     if (!isRunning && requests.size() >= WAITING_MAX) {
       fail.run();
     } else {
@@ -93,15 +93,15 @@ final class EngineSwitch<I, E> {
     }
   }
 
-  void answered(long ticket) {
+  public void answered(long ticket) {
     requests.remove(ticket);
   }
 
-  List<I> unanswered() {
+  public List<I> unanswered() {
     return requests.values().stream().map(Request::input).toList();
   }
 
-  void fail(long ticket) {
+  public void fail(long ticket) {
     Optional.ofNullable(requests.remove(ticket)).ifPresent(it -> it.fail.run());
   }
 
@@ -111,18 +111,18 @@ final class EngineSwitch<I, E> {
   }
 
   /** Why requests fail. */
-  String obstacle() {
+  public String obstacle() {
     return obstacle;
   }
 
-  void failLate(String reason) {
+  public void failLate(String reason) {
     obstacle = reason;
     long now = thread.nowNanos();
     List.copyOf(Maps.filterValues(requests, it -> !isRunning && it.deadlineNanos <= now).keySet())
         .forEach(this::fail);
   }
 
-  void repeatOn(Consumer<I> successor) {
+  public void repeatOn(Consumer<I> successor) {
     List<I> inputs = unanswered();
     requests.clear();
     inputs.forEach(successor);

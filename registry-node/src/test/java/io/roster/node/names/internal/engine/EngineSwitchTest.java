@@ -1,4 +1,4 @@
-package io.roster.node.raftregistry.internal.handover;
+package io.roster.node.names.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,12 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Timers;
+import io.roster.junit.internal.InMemoryNameStore;
+import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
@@ -36,14 +40,20 @@ class EngineSwitchTest {
 
   @Test
   void a_starting_node_answers_at_once_that_it_has_no_name_to_release() {
-    var node = new NodeId(new NodeName("a"), 1);
-    var table = new NameTable(node, Resolver.KEEP_NONE, 0);
-    var effects = new ArrayList<NamesEffect>();
-    var names = new NamesSwitch(table, new Stopped(), effects::add);
+    try (var cluster = new InMemoryCluster();
+        var node = cluster.start("a", 1);
+        var system = ProcessSystem.builder(node.id()).build()) {
+      var _ = system.extension(Part.Schedulers.class, () -> _ -> new Stopped());
+      var context =
+          new NamesContext(system, node.transport(), node.membership(), Resolver.KEEP_NONE);
+      var effects = new ArrayList<NamesEffect>();
+      context.onEffects(effects::add);
+      var engine = new TableEngine(context, new InMemoryNameStore());
 
-    names.handle(new NamesInput.Unregister(7, new ProcessName("n"), new Pid(node, 1)));
+      engine.handle(new NamesInput.Unregister(7, new ProcessName("n"), new Pid(node.id(), 1)));
 
-    assertThat(effects).containsExactly(new NamesEffect.Unregistered(7, false));
+      assertThat(effects).containsExactly(new NamesEffect.Unregistered(7, false));
+    }
   }
 
   @Test

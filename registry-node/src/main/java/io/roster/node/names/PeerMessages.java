@@ -1,0 +1,98 @@
+package io.roster.node.names;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.ReleasedPeers;
+import io.roster.net.wire.WireException;
+import io.roster.node.common.internal.SharedWrites;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.wire.NamesCodec;
+import io.roster.node.quorum.wire.VoterFrame;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+
+/** Sends and decodes the messages of the names protocol. Thread-safe. */
+final class PeerMessages {
+  private static final Logger LOG = Loggers.of(PeerMessages.class);
+
+  private final Transport transport;
+  private final SharedWrites writes;
+  private final NameBudget budget;
+  private final Predicate<NodeId> isGone;
+
+  PeerMessages(NamesContext context, Predicate<NodeId> isGone) {
+    this.isGone = isGone;
+    transport = context.transport;
+    writes = context.writes;
+    budget = NameBudget.of(context.system);
+  }
+
+  Optional<NamesMessage> decode(NodeId from, Frame frame) {
+    if (VoterFrame.matchesAny(frame.payload())) {
+      return Optional.empty(); // this node has no voters
+    }
+    try {
+      NamesMessage message = NamesCodec.decode(frame.payload());
+      if (message instanceof NamesMessage.Digest digest) {
+        budget.onLimit(from.name(), digest.limitBytes());
+      } else if (message instanceof NamesMessage.Budget(long limit)) {
+        budget.onLimit(from.name(), limit);
+      }
+      return Optional.of(message);
+    } catch (WireException e) {
+      LOG.warn("node {}: {}", from, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Call it on the names thread. */
+  void send(List<NodeId> peers, NamesMessage message) {
+    if (message instanceof NamesMessage.OfLog ofLog) {
+      peers.stream().filter(transport::isLinked).forEach(peer -> sendOfLog(peer, ofLog));
+    } else {
+      var frame = frame(message);
+      for (var peer : peers) {
+        var _ = writes.send(peer, frame);
+      }
+    }
+  }
+
+  /** Sends to exactly this incarnation, and returns the error if that fails. */
+  Optional<String> sendIfUp(NodeId to, NamesMessage message) {
+    // The link to a dead node stays open for a moment.
+    Sent sent =
+        isGone.test(to) || !transport.peers().contains(to)
+            ? new Sent.NotConnected()
+            : transport.send(to.name(), Lane.control(), frame(message));
+    return switch (sent) {
+      case Sent.Queued _ -> Optional.empty();
+      case Sent.NotConnected _ -> Optional.of("no link to node " + to);
+      case Sent.Overloaded _ -> Optional.of("the link to node " + to + " is overloaded");
+      case Sent.TooLarge _ -> Optional.of("not sent to node " + to + ": " + sent);
+    };
+  }
+
+  private void sendOfLog(NodeId to, NamesMessage.OfLog message) {
+    var bytes =
+        message instanceof NamesMessage.Budget(long limit)
+                && !VoterFrame.isReadBy(to.name(), transport)
+            ? ReleasedPeers.budgetAsDigest(limit)
+            : NamesCodec.encode(message);
+    var _ = writes.send(to, new Frame(Feature.NAMES, bytes));
+  }
+
+  private Frame frame(NamesMessage message) {
+    NamesMessage whole =
+        message instanceof NamesMessage.Digest it ? it.withLimit(budget.ownLimitBytes()) : message;
+    return new Frame(Feature.NAMES, NamesCodec.encode(whole));
+  }
+}

@@ -1,0 +1,321 @@
+package io.roster.node.names;
+
+import static io.roster.net.wire.ClusterFeature.METADATA_UPDATES;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.supervisor.NodeCondition;
+import io.roster.core.machine.Part;
+import io.roster.core.naming.Registration;
+import io.roster.core.process.ExitHook;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.time.HybridClock;
+import io.roster.net.internal.PendingRequests;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.NamesMessage.RegisterRequest;
+import io.roster.node.names.internal.NamesMessage.TransferAnswer;
+import io.roster.node.names.internal.NamesMessage.TransferRequest;
+import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
+import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
+import io.roster.node.names.internal.NamesMessage.UpdateRequest;
+import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.conflict.LockOwners;
+import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.internal.history.NameHistory;
+import io.roster.node.names.internal.start.StartGate;
+import io.roster.node.names.internal.table.NameSet;
+import io.roster.node.names.internal.table.Replica;
+import io.roster.node.quorum.internal.Tenure;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * Passes registrations, releases and exits to the engine. A request for a remote process goes to
+ * that process's node. Thread-safe.
+ */
+final class RequestRouter {
+  private static final Duration MOVE_DELAY = Duration.ofMillis(500);
+
+  private static final int RELEASES_AT_ONCE_MAX = 10_000;
+
+  final HybridClock clock = HybridClock.system();
+  final PendingRequests<NodeId, Registration> registrations = new PendingRequests<>();
+  final PendingRequests<NodeId, Boolean> removals = new PendingRequests<>();
+
+  private final NamesContext context;
+  private final ProcessSystem system;
+  private final NodeId self;
+  private final Part part;
+  private final Replica replica;
+  private final NameEngine engine;
+  private final PeerMessages peers;
+  private final NameHistory history;
+  private final NamesOptions options;
+  private final NameBudget budget;
+  private final LockOwners locks;
+  private final Tenure tenure;
+  private final StartGate gate;
+  private final ExitHook exitHook = this::processExited;
+  private volatile boolean closed;
+
+  RequestRouter(
+      NamesContext context,
+      NameEngine engine,
+      PeerMessages peers,
+      NameHistory history,
+      NamesOptions options) {
+    this.context = context;
+    this.engine = engine;
+    this.peers = peers;
+    this.history = history;
+    this.options = options;
+    system = context.system;
+    self = context.transport.self();
+    part = context.part;
+    replica = context.replica;
+    budget = NameBudget.of(system);
+    locks = LockOwners.of(system);
+    tenure = Tenure.of(system);
+    gate = StartGate.of(system);
+  }
+
+  void close() {
+    closed = true;
+    part.close();
+    registrations.abandonAll();
+    removals.abandonAll();
+  }
+
+  /** The metadata must come from {@link Claim#checkedMetadata}. */
+  CompletableFuture<Registration> register(
+      ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    // Not for leases: while the quorum is turned on, a node without it hosts them for the others.
+    if (!closed && !tenure.isHeld()) {
+      return completedFuture(new Registration.Refused(name, NodeCondition.NO_QUORUM));
+    }
+    return register(name, pid, metadata, mode, growth -> refusal(name, mode, growth));
+  }
+
+  private Optional<String> refusal(ProcessName name, Mode mode, long growth) {
+    return switch (mode) {
+      case Mode.Unique _, Mode.Replace _ -> budget.refusal(name, growth);
+      case Mode.Update _ -> budget.refusalOfUpdate(growth);
+      case Mode.Transfer _, Mode.Restore _, Mode.Supersede _ -> Optional.empty();
+    };
+  }
+
+  CompletableFuture<Registration> register(
+      ProcessName name,
+      Pid pid,
+      Map<String, String> metadata,
+      Mode mode,
+      LongFunction<Optional<String>> refusalOfGrowth) {
+    if (closed) {
+      return completedFuture(
+          new Registration.Refused(name, "node " + self.name() + " is stopping"));
+    }
+    Optional<String> obstacle =
+        mode instanceof Mode.Update ? obstacleToUpdate(name) : Optional.empty();
+    if (obstacle.isPresent()) {
+      return completedFuture(new Registration.Refused(name, obstacle.get()));
+    }
+    Optional<Pid> worker = replica.workers.whereis(name);
+    if (worker.isPresent() && !(mode instanceof Mode.Replace) && !replica.isRegistered(name)) {
+      return completedFuture(
+          worker.get().equals(pid)
+              ? new Registration.Registered(name, pid)
+              : new Registration.AlreadyRegistered(name, worker.get()));
+    }
+    ProcessRuntime.of(system).onEffect();
+    if (!pid.node().equals(self)) {
+      return registerRemotely(name, pid, metadata, mode);
+    }
+    if (!system.onExit(pid, exitHook)) {
+      return completedFuture(new Registration.NotAlive(name, pid));
+    }
+    long growth = budget.growth(name, metadata);
+    Optional<String> refusal = refusalOfGrowth.apply(growth);
+    if (refusal.isPresent()) {
+      return completedFuture(new Registration.Refused(name, refusal.get()));
+    }
+    var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
+    budget.countPending(growth);
+    var result = call.result().whenComplete((_, _) -> budget.countPending(-growth));
+    if (mode instanceof Mode.Transfer(Pid from)) {
+      result = result.whenComplete((outcome, _) -> history.transferred(from, outcome));
+    }
+    long deadline = part.nowNanos() + gate.extend(options.registerTimeout()).toNanos();
+    var input =
+        new NamesInput.Register(call.id(), name, pid, metadata, mode, clock.next(), deadline);
+    part.execute(
+        () -> {
+          // Checks again, because the table may have handled the exit meanwhile.
+          if (system.onExit(pid, exitHook)) {
+            engine.handle(input);
+          } else {
+            registrations.complete(call.id(), new Registration.NotAlive(name, pid));
+          }
+        });
+    return result.copy(); // cancelling it must not skip the count
+  }
+
+  private Optional<String> obstacleToUpdate(ProcessName name) {
+    if (!replica.isRegistered(name) && replica.workers.whereis(name).isPresent()) {
+      return Optional.of("it is the name of a worker");
+    }
+    return context.membership.members().stream()
+        .filter(it -> it.isUp() && !METADATA_UPDATES.isIn(it.metadata().protocols().newest()))
+        .map(it -> it.id().name())
+        .filter(
+            node ->
+                !node.equals(self.name())
+                    && !METADATA_UPDATES.isIn(context.transport.protocol(node)))
+        .findFirst()
+        .map(node -> Mode.Update.UNSUPPORTED + ": node " + node + " has an older release");
+  }
+
+  private CompletableFuture<Registration> registerRemotely(
+      ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    var node = pid.node();
+    var call =
+        registrations.add(node, new Registration.Unknown(name, "no reply from node " + node));
+    var _ = part.after(options.registerTimeout(), () -> registrations.abandon(call.id()));
+    NamesMessage request =
+        switch (mode) {
+          case Mode.Transfer(Pid from) -> new TransferRequest(call.id(), name, from, pid);
+          case Mode.Update() -> new UpdateRequest(call.id(), name, pid, metadata);
+          case Mode.Unique _, Mode.Replace _, Mode.Supersede _, Mode.Restore _ ->
+              new RegisterRequest(call.id(), name, pid, metadata, mode instanceof Mode.Replace);
+        };
+    peers
+        .sendIfUp(node, request)
+        .ifPresent(
+            error -> registrations.complete(call.id(), new Registration.Refused(name, error)));
+    return call.result();
+  }
+
+  CompletableFuture<Boolean> unregister(ProcessName name, Pid pid) {
+    Objects.requireNonNull(name, "name");
+
+    ProcessRuntime.of(system).onEffect();
+    var call = removals.add(pid.node(), false);
+    if (pid.node().equals(self)) {
+      part.execute(() -> engine.handle(new NamesInput.Unregister(call.id(), name, pid)));
+    } else if (peers
+        .sendIfUp(pid.node(), new UnregisterRequest(call.id(), name, pid))
+        .isPresent()) {
+      removals.abandon(call.id());
+    } else {
+      var _ = part.after(options.registerTimeout(), () -> removals.abandon(call.id()));
+    }
+    return call.result();
+  }
+
+  /**
+   * A moved process keeps its names briefly, so that other nodes learn of its successor first. Its
+   * messages are forwarded meanwhile. A worker does not, because its successor registers them
+   * again.
+   */
+  private void processExited(Pid pid, ExitReason reason) {
+    if (reason instanceof ExitReason.Moved && !closed && !ProcessRuntime.of(system).isWorker(pid)) {
+      var _ = part.timers().after(MOVE_DELAY, () -> release(pid, reason));
+    } else {
+      release(pid, locks.reasonBehind(pid, reason));
+    }
+  }
+
+  private void release(Pid pid, ExitReason reason) {
+    replica.table.hide(pid);
+    part.execute(
+        () -> {
+          try {
+            history.exited(pid, reason, () -> releaseAll(pid));
+          } finally {
+            replica.table.unhide(pid);
+          }
+        });
+  }
+
+  /** The effects of releasing a leak in one input would take more heap than its names. */
+  private void releaseAll(Pid pid) {
+    NameSet names = context.table.namesOf(pid);
+    if (names.size() > RELEASES_AT_ONCE_MAX) {
+      names.stream().forEach(name -> engine.handle(new NamesInput.Unregister(0, name, pid)));
+    }
+    engine.handle(new NamesInput.Exited(pid));
+  }
+
+  /** Fails its requests on the names thread, because dependent stages must not delay gossip. */
+  void memberDown(NodeId node) {
+    registrations.idsOf(node).forEach(id -> part.execute(() -> registrations.abandon(id)));
+    removals.idsOf(node).forEach(id -> part.execute(() -> removals.abandon(id)));
+  }
+
+  /** Returns false if the message is no request or reply. {@code flush} sends the changes. */
+  boolean receive(NodeId from, NamesMessage message, Runnable flush) {
+    Consumer<NamesMessage> send = reply -> reply(from, reply, flush);
+    switch (message) {
+      case RegisterRequest(long id, var name, var pid, var metadata, boolean replace) -> {
+        Mode mode = replace ? new Mode.Replace() : new Mode.Unique();
+        serve(send, pid, () -> register(name, pid, metadata, mode), r -> new TransferAnswer(id, r));
+      }
+      case UpdateRequest(long id, var name, var pid, var metadata) -> {
+        var mode = new Mode.Update();
+        serve(send, pid, () -> register(name, pid, metadata, mode), r -> new TransferAnswer(id, r));
+      }
+      case TransferRequest(long id, var name, var owner, var pid) -> {
+        var mode = new Mode.Transfer(owner);
+        serve(send, pid, () -> register(name, pid, Map.of(), mode), r -> new TransferAnswer(id, r));
+      }
+      case UnregisterRequest(long id, var name, var pid) ->
+          serve(send, pid, () -> unregister(name, pid), held -> new UnregisterAnswer(id, held));
+      case TransferAnswer(long id, var result) ->
+          afterChange(() -> registrations.complete(id, result));
+      case UnregisterAnswer(long id, boolean held) ->
+          afterChange(() -> removals.complete(id, held));
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private <T> void serve(
+      Consumer<NamesMessage> send,
+      Pid pid,
+      Supplier<CompletableFuture<T>> call,
+      Function<T, NamesMessage> reply) {
+    if (pid.node().equals(self)) {
+      var _ = call.get().thenApply(reply).thenAccept(send);
+    }
+  }
+
+  private void reply(NodeId to, NamesMessage reply, Runnable flush) {
+    if (closed) {
+      var _ = peers.sendIfUp(to, reply);
+    } else {
+      part.execute(flush);
+      part.execute(() -> peers.sendIfUp(to, reply));
+    }
+  }
+
+  /** Replies queue behind the change that they report. */
+  private void afterChange(Runnable reply) {
+    engine.catchUp(options.registerTimeout(), _ -> reply.run());
+  }
+}
