@@ -124,7 +124,7 @@ public final class TwoNodes implements AfterEachCallback {
         return new SendResult.ConnectionLost(to);
       }
       if (signal instanceof Signal.Down down) {
-        carry(target, () -> SignalGateway.of(target).deliver(down));
+        carry(target, () -> SignalGateway.of(target).deliver(from, down));
       }
       return SendResult.delivered();
     }

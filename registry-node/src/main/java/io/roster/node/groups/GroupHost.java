@@ -9,6 +9,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.hook.MonitorEvent;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.HeldKeys;
+import io.roster.core.internal.process.RemoteExits;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
@@ -72,6 +74,14 @@ final class GroupHost implements Scheduler {
 
   NodeId self() {
     return system.node();
+  }
+
+  /** A link or monitor can report an exit before the member's leave arrives. */
+  List<Pid> withoutExited(List<Pid> members) {
+    RemoteExits exits = SignalGateway.of(system).exits();
+    return members.stream().anyMatch(exits::contains)
+        ? members.stream().filter(it -> !exits.contains(it)).toList()
+        : members;
   }
 
   synchronized GroupResult join(GroupId key, Pid pid) {

@@ -76,7 +76,7 @@ public final class Groups {
 
   /** The members on all nodes, unordered. */
   public List<Pid> members(String group) {
-    return host.read(table -> table.members(key(group)));
+    return host.withoutExited(host.read(table -> table.members(key(group))));
   }
 
   /** The members on this node, unordered. */

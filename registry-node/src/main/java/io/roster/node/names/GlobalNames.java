@@ -417,13 +417,19 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     };
   }
 
-  /** Waits until {@code name} has an owner. Returns empty on timeout or interruption. */
+  /**
+   * Waits until {@code name} has an owner that this node is connected to. So a process that was
+   * restarted by an exit signal, even by {@code NoConnection}, does not link to the same end again.
+   *
+   * @return the owner; empty on interruption; on timeout, the result of {@link #whereis}
+   */
   public Optional<Pid> await(ProcessName name, Duration timeout) {
     var found = new CompletableFuture<Optional<Pid>>();
-    try (var _ =
-        part.watches.add(
-            name, _ -> whereis(name).ifPresent(pid -> found.complete(Optional.of(pid))))) {
-      var present = whereis(name);
+    Runnable check =
+        () -> part.reachableOwner(name).ifPresent(it -> found.complete(Optional.of(it)));
+    try (var _ = part.watches.add(name, _ -> check.run());
+        var _ = part.onLinks(check)) {
+      var present = part.reachableOwner(name);
       return present.isPresent() ? present : found.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -9,6 +9,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.HybridClock;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.transport.Feature;
+import io.roster.net.transport.Transport;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesEffect;
@@ -30,6 +31,8 @@ import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -57,6 +60,8 @@ final class NamesPart {
   private final TableEngine table;
   private final NameEngine engine;
   private final PeerMessages peers;
+  private final OwnerEvents events;
+  private final Set<Runnable> awaitingLinks = ConcurrentHashMap.newKeySet();
   private final AtomicInteger leaseRegistrations = new AtomicInteger();
   private final Semaphore frameSlots = new Semaphore(QUEUED_FRAMES_MAX);
   private volatile Consumer<Claim> onDisplaced = _ -> {};
@@ -69,6 +74,7 @@ final class NamesPart {
     system = context.system;
     part = context.part;
     replica = context.replica;
+    events = new OwnerEvents(replica, watches);
     NameBudget.of(system).watch(replica.table);
     lines = new LineHost(context.transport, new LineTable(replica::whereis), part, context.writes);
     context.table.followWaiters(lines.table::hasLine);
@@ -94,6 +100,8 @@ final class NamesPart {
         Feature.NAMES,
         engine.start(
             (from, frame) -> peers.decode(from, frame).ifPresent(it -> receive(from, it))));
+    context.transport.onLinks(
+        Transport.LinkListener.of(_ -> awaitingLinks.forEach(Runnable::run), _ -> {}));
     context.membership.subscribe(this::memberEvent);
     replica.workers.onEvents(() -> part.execute(() -> replica.workers.takeEvents(this::onWorker)));
     system.whenExited(Part.supervisor(system), _ -> close());
@@ -107,6 +115,23 @@ final class NamesPart {
 
   boolean isLeased(ProcessName name, Pid pid) {
     return context.table.reservation(name).filter(it -> it.owner().equals(pid)).isPresent();
+  }
+
+  /** The owner, unless a link to it would fail at once. A lease outlasts its node. */
+  Optional<Pid> reachableOwner(ProcessName name) {
+    return replica
+        .whereis(name)
+        .filter(
+            it ->
+                it.node().equals(system.node())
+                    || context.transport.isLinked(it.node())
+                    || replica.table.reservations.of(name.value()).isPresent());
+  }
+
+  /** Runs the task whenever a link comes up. It must not block. */
+  NameEvent.Subscription onLinks(Runnable task) {
+    awaitingLinks.add(task);
+    return () -> awaitingLinks.remove(task);
   }
 
   private boolean isGone(NodeId node) {
@@ -123,8 +148,9 @@ final class NamesPart {
 
   private void onWorker(WorkerNames.Event event) {
     if (!replica.isRegistered(event.name())) {
-      watches.changed(
-          event.name(), Optional.ofNullable(event.before()), Optional.ofNullable(event.now()));
+      var _ =
+          events.changed(
+              event.name(), Optional.ofNullable(event.before()), Optional.ofNullable(event.now()));
       var _ = lines.ownerChanged(event.name());
     }
   }
@@ -170,9 +196,9 @@ final class NamesPart {
           flush(); // the next in line must not wait for a batch
         }
         before.ifPresent(claim -> history.changed(claim, now));
-        watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
-        if (before.isPresent() && now.isPresent()) {
-          watches.changedMetadata(before.get(), now.get());
+        boolean hasOwner = events.changed(name, before.map(Claim::owner), now.map(Claim::owner));
+        if (before.isPresent() && hasOwner) {
+          watches.changedMetadata(before.get(), now.orElseThrow());
         }
       }
       case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);

@@ -108,6 +108,9 @@ final class RequestRouter {
     if (!closed && !tenure.isHeld()) {
       return completedFuture(new Registration.Refused(name, NodeCondition.NO_QUORUM));
     }
+    if (mode instanceof Mode.Transfer(Pid from) && hasEnded(name, from)) {
+      return completedFuture(new Registration.Refused(name, "nobody holds it"));
+    }
     return register(name, pid, metadata, mode, growth -> refusal(name, mode, growth));
   }
 
@@ -172,6 +175,13 @@ final class RequestRouter {
           }
         });
     return result.copy(); // cancelling it must not skip the count
+  }
+
+  /** An engine may learn of an exit later than this node's links and monitors. */
+  private boolean hasEnded(ProcessName name, Pid owner) {
+    boolean hasExited =
+        owner.node().equals(self) ? !system.isAlive(owner) : replica.hasExited(name.value(), owner);
+    return hasExited && replica.whereis(name).isEmpty();
   }
 
   private Optional<String> obstacleToUpdate(ProcessName name) {

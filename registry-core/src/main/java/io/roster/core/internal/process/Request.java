@@ -409,6 +409,10 @@ public final class Request extends PendingOutcome {
     }
   }
 
+  boolean isWatch() {
+    return endsWithMove;
+  }
+
   /** Completes this request when {@code process} exits or moves. */
   Request watch(Destination process) {
     endsWithMove = true;

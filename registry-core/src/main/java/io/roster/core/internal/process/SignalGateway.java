@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SignalGateway {
 
   private final ProcessRuntime system;
+  private final RemoteExits exits = new RemoteExits();
 
   /** Monitors of remote processes. The watcher is a {@link ProcessCell} or a {@link Request}. */
   private final ConcurrentHashMap<Ref, Outgoing> outgoing = new ConcurrentHashMap<>();
@@ -39,6 +40,11 @@ public final class SignalGateway {
 
   public static SignalGateway of(ProcessSystem system) {
     return ProcessRuntime.of(system).gateway;
+  }
+
+  /** The exits that {@link #deliver} has reported to links and monitors. */
+  public RemoteExits exits() {
+    return exits;
   }
 
   /** Sets the router for outgoing signals. */
@@ -67,7 +73,7 @@ public final class SignalGateway {
       case Signal.Unlink unlink -> {}
       case Signal.Unlinked unlinked -> {}
       case Signal.Demonitor(Ref ref) -> demonitor(ref);
-      case Signal.Down down -> deliver(down);
+      case Signal.Down down -> deliver(from, down);
     }
     return SendResult.delivered();
   }
@@ -127,7 +133,12 @@ public final class SignalGateway {
     return system.sender.sendAtOnce(from, to, content(to, message), false, encodedBytes);
   }
 
-  public void deliver(Signal.Down down) {
+  public void deliver(Pid from, Signal.Down down) {
+    // A server can fail a call, and keep running.
+    Outgoing monitor = outgoing.get(down.ref());
+    if (monitor != null && !(monitor.watcher instanceof Request it && !it.isWatch())) {
+      exits.add(from, down.reason());
+    }
     down(
         down.ref(),
         down.reason(),
@@ -191,6 +202,7 @@ public final class SignalGateway {
 
   private void acceptExit(ProcessCell cell, Signal.Exit exit) {
     if (exit.byLink()) {
+      exits.add(exit.from(), exit.reason());
       system.remoteLinks.forget(cell.pid(), exit.from());
       system.exits.linkBroken(cell, exit.from(), exit.reason());
     } else {

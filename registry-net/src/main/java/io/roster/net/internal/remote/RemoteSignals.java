@@ -237,7 +237,7 @@ public final class RemoteSignals implements RemoteRouter {
 
   private void onSignal(Pid from, SignalEnvelope envelope, Signal signal) throws WireException {
     if (signal instanceof Signal.Down down) {
-      gateway.deliver(down);
+      gateway.deliver(from, down);
     } else {
       var unused = gateway.deliver(from, destination(envelope), signal);
     }

@@ -55,6 +55,8 @@ public final class RaftRegistry implements NameEngine {
   private final RaftTenures tenures;
   private final ShownNames shown;
   private final RaftNames names;
+  private final PeerConfirmations peers;
+  private final LapsedLeases lapsed;
   private final View view = new View();
   private final Set<NodeId> members = new HashSet<>();
 
@@ -90,6 +92,13 @@ public final class RaftRegistry implements NameEngine {
     tenures = new RaftTenures(parts, isVoter, this::ownTenureChanged);
     shown = new ShownNames(parts);
     names = new RaftNames(parts, shown);
+    peers = new PeerConfirmations(parts, shown, members, this::reviewReadiness);
+    lapsed = new LapsedLeases(parts, shown);
+  }
+
+  /** The table has the names of the default mode, and lookups must not miss them for a moment. */
+  public void keepShowingNames() {
+    peers.setCurrent(true);
   }
 
   /** Continues the tenure in which this node has imported its claims, if the view has it. */
@@ -136,6 +145,12 @@ public final class RaftRegistry implements NameEngine {
       case NamesInput.Unregister(long request, var name, Pid pid) ->
           names.unregister(request, name, pid);
       case NamesInput.Exited(Pid pid) -> names.exited(pid);
+      case NamesInput.Received(NodeId from, NamesMessage.Confirm it)
+          when PeerConfirmations.isAboutNode(it.question()) ->
+          peers.asked(from, it);
+      case NamesInput.Received(NodeId from, NamesMessage.Confirmed it)
+          when PeerConfirmations.isAboutNode(it.question()) ->
+          peers.confirmed(from, it);
       case NamesInput.Received(NodeId from, NamesMessage.Confirm question) ->
           names.contests.asked(from, question);
       case NamesInput.Received(_, NamesMessage.Confirmed reply) -> names.contests.confirmed(reply);
@@ -148,13 +163,14 @@ public final class RaftRegistry implements NameEngine {
       }
       case NamesInput.MemberUp(NodeId node) -> {
         members.add(node);
-        shown.show(node);
+        peers.review();
       }
       case NamesInput.MemberDown(NodeId node) -> {
         members.remove(node);
         heard.remove(node);
         parts.replica().table.complete.remove(node);
-        shown.memberDown(node);
+        parts.replica().table.doubts.memberDown(node, parts.thread().nowNanos());
+        peers.memberDown(node);
       }
       case NamesInput.Received _ -> {} // from a peer that still runs its name table
     }
@@ -197,6 +213,8 @@ public final class RaftRegistry implements NameEngine {
   }
 
   private void ownTenureChanged() {
+    peers.setCurrent(tenures.own().isPresent());
+    lapsed.setCurrent(tenures.own().isPresent());
     leases
         .map(it -> it.homes)
         .ifPresent(tenures.own().isPresent() ? LeaseHomes::review : LeaseHomes::tenureLost);
@@ -213,7 +231,7 @@ public final class RaftRegistry implements NameEngine {
             .anyMatch(
                 it -> it.name().equals(parts.self().name()) && it.role() != LogStatus.Role.VOTING);
     if (tenures.own().isPresent() && !lacksSeat) {
-      table.complete.addAll(heard);
+      heard.stream().filter(it -> !peers.isHidden(it)).forEach(table.complete::add);
     }
   }
 
@@ -236,6 +254,9 @@ public final class RaftRegistry implements NameEngine {
       boolean isFirst = isNewLog && !hasShown;
       replay = isFirst ? new RegistryData() : null;
       hasShown = !isFirst;
+      if (isFirst) {
+        peers.setCurrent(false);
+      }
       requireNonNullElse(replay, parts.data()).restore(chunks);
       version.set(requireNonNullElse(replay, parts.data()).version());
       tenuresChanged();
@@ -266,6 +287,7 @@ public final class RaftRegistry implements NameEngine {
     private void tenuresChanged() {
       tenures.review();
       shown.review();
+      peers.review();
       leases.ifPresent(it -> it.homes.review());
     }
 
@@ -296,7 +318,13 @@ public final class RaftRegistry implements NameEngine {
     }
 
     @Override
+    public void tenureSet(NodeId node) {
+      peers.tenureSet(node);
+    }
+
+    @Override
     public void leaseSet(LiveLease lease) {
+      lapsed.review(lease);
       leases.ifPresent(it -> it.changed(lease));
     }
 

@@ -10,23 +10,32 @@ import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.raftregistry.internal.format.RegistryChange;
+import io.roster.node.raftregistry.internal.state.RegistryData.LiveLease;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides the names of exited processes and of dead nodes until the log frees them, and tells the
- * watchers what lookups show. The names of leases are never hidden.
+ * Hides names that the log still has, and tells the watchers what lookups show. The names of an
+ * exited process are hidden until the log frees them. {@link PeerConfirmations} hides those of
+ * other nodes, and {@link LapsedLeases} those of leases.
  */
 final class ShownNames {
 
   private final EngineParts parts;
   private final ClaimTable table;
-  private final Set<Pid> exited = new HashSet<>();
-  private final Set<NodeId> dead = new HashSet<>();
+  private final Set<NodeId> hiddenNodes = new HashSet<>();
+  private final Set<Pid> hiddenLeases = new HashSet<>();
+
+  /** The local processes whose exit is not in the log yet, each with the count of earlier exits. */
+  private final Map<Pid, Long> exited = new LinkedHashMap<>();
+
+  private long exitCount;
 
   ShownNames(EngineParts parts) {
     this.parts = parts;
@@ -63,57 +72,103 @@ final class ShownNames {
   }
 
   private Optional<Claim> shown(@Nullable Packed row) {
-    return Optional.ofNullable(row)
-        .filter(
-            it ->
-                it.token() != 0
-                    || !(exited.contains(it.owner()) || dead.contains(it.rest().node())))
-        .flatMap(Packed::winner);
+    return Optional.ofNullable(row).filter(it -> !isHidden(it)).flatMap(Packed::winner);
+  }
+
+  private boolean isHidden(Packed row) {
+    return row.token() != 0
+        ? hiddenLeases.contains(row.owner())
+        : exited.containsKey(row.owner()) || hiddenNodes.contains(row.rest().node());
   }
 
   void hide(Pid process) {
-    if (!exited.contains(process)) {
+    if (!exited.containsKey(process)) {
       table.hide(process);
-      parts.data().namesOf(process).ifPresent(this::publishGone);
-      exited.add(process);
+      parts.data().namesOf(process).ifPresent(it -> it.stream().forEach(this::publishGone));
+      exited.put(process, exitCount++);
     }
   }
 
   void forgetIfNameless(Pid process) {
-    if (parts.data().namesOf(process).isEmpty() && exited.remove(process)) {
+    if (parts.data().namesOf(process).isEmpty() && exited.remove(process) != null) {
       table.unhide(process);
     }
   }
 
-  void memberDown(NodeId node) {
-    table.doubts.memberDown(node, parts.thread().nowNanos());
-    if (parts.data().tenure(node).isPresent() && !dead.contains(node)) {
+  long exitCount() {
+    return exitCount;
+  }
+
+  /** Whether the log has freed the names of the first {@code count} exited processes. */
+  boolean hasFreedExits(long count) {
+    return exited.entrySet().stream()
+        .takeWhile(it -> it.getValue() < count)
+        .allMatch(it -> parts.data().namesOf(it.getKey()).isEmpty());
+  }
+
+  /** Tells the history why the names of another node are about to be hidden. */
+  void explainDoubt(NodeId node) {
+    if (!node.equals(parts.self())) {
+      namesOn(node)
+          .flatMap(it -> shown(parts.data().row(it)).stream())
+          .forEach(it -> report(it, OwnerEnd.UNREACHABLE, ""));
+    }
+  }
+
+  void hide(NodeId node) {
+    if (!hiddenNodes.contains(node)) {
       table.hide(node);
       namesOn(node).forEach(this::publishGone);
-      dead.add(node);
+      hiddenNodes.add(node);
     }
   }
 
   void show(NodeId node) {
-    if (dead.remove(node)) {
+    if (hiddenNodes.remove(node)) {
       table.unhide(node);
-      namesOn(node).flatMap(NameSet::stream).forEach(it -> changed(it, null, parts.data().row(it)));
+      namesOn(node).forEach(this::publish);
     }
+  }
+
+  void hide(LiveLease lease) {
+    if (!hiddenLeases.contains(lease.pid())) {
+      table.setLeaseHidden(lease.pid(), true);
+      lease.names().stream().forEach(this::publishGone);
+      hiddenLeases.add(lease.pid());
+    }
+  }
+
+  void showLeases() {
+    Set<Pid> hidden = Set.copyOf(hiddenLeases);
+    hiddenLeases.clear();
+    hidden.forEach(it -> table.setLeaseHidden(it, false));
+    parts
+        .data()
+        .leases()
+        .filter(it -> hidden.contains(it.pid()))
+        .flatMap(it -> it.names().stream())
+        .forEach(this::publish);
   }
 
   /** Call it after the log has changed a tenure. */
   void review() {
-    List.copyOf(dead).stream().filter(it -> parts.data().tenure(it).isEmpty()).forEach(this::show);
     if (!parts.queue().isOpen()) {
-      List.copyOf(exited).forEach(this::forgetIfNameless);
+      List.copyOf(exited.keySet()).forEach(this::forgetIfNameless);
     }
   }
 
-  private Stream<NameSet> namesOn(NodeId node) {
-    return parts.data().tenure(node).stream().flatMap(it -> it.owners().values().stream());
+  /** The names of the node's processes. */
+  Stream<ProcessName> namesOn(NodeId node) {
+    return parts.data().tenure(node).stream()
+        .flatMap(it -> it.owners().values().stream())
+        .flatMap(NameSet::stream);
   }
 
-  private void publishGone(NameSet names) {
-    names.stream().forEach(it -> changed(it, parts.data().row(it), null));
+  private void publish(ProcessName name) {
+    changed(name, null, parts.data().row(name));
+  }
+
+  private void publishGone(ProcessName name) {
+    changed(name, parts.data().row(name), null);
   }
 }

@@ -496,7 +496,7 @@ final class FleetCluster implements AutoCloseable {
             signal,
             (peer, s) -> {
               if (s instanceof Signal.Down down) {
-                SignalGateway.of(peer.processes).deliver(down);
+                SignalGateway.of(peer.processes).deliver(from, down);
               }
             });
       }

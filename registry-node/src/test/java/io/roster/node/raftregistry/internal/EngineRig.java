@@ -47,13 +47,14 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
   record Proposed(RegistryCommand command, Duration timeout, Consumer<LogOutcome> then) {}
 
   final Queue<Proposed> proposed = new ArrayDeque<>();
+  final Queue<Consumer<LogOutcome>> barriers = new ArrayDeque<>();
   final List<NamesEffect> effects = new ArrayList<>();
   final ClaimTable table = new ClaimTable(1, ProtocolLimits.USUAL);
   final TenureQueue queue = new TenureQueue(this, this);
   final EngineParts parts;
   final RaftTenures tenures;
   final RaftNames names;
-  private final ShownNames shown;
+  final ShownNames shown;
   private final Agenda agenda = new Agenda(0);
   private final RegistryState state = new RegistryState(Optional.empty());
 
@@ -98,6 +99,9 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
       Proposed next = proposed.remove();
       next.then.accept(new LogOutcome.Applied(apply(SELF, next.command)));
     }
+    while (!barriers.isEmpty()) {
+      barriers.remove().accept(new LogOutcome.Applied(ByteString.EMPTY));
+    }
   }
 
   void timeOut() {
@@ -132,7 +136,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public void barrier(Duration timeout, Consumer<LogOutcome> then) {
-    throw new UnsupportedOperationException();
+    barriers.add(then);
   }
 
   @Override

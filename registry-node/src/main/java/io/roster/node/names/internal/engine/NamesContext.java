@@ -1,5 +1,6 @@
 package io.roster.node.names.internal.engine;
 
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
@@ -31,7 +32,7 @@ public final class NamesContext {
     part = Part.start(system, "names");
     writes = new SharedWrites(transport, part);
     table = new NameTable(transport.self(), resolver, part.nowNanos());
-    replica = new Replica(table.table(), WorkerNames.of(system));
+    replica = new Replica(table.table(), WorkerNames.of(system), SignalGateway.of(system).exits());
   }
 
   /** Call it before an engine starts. */

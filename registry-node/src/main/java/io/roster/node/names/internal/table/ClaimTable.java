@@ -43,6 +43,9 @@ public final class ClaimTable implements RowTable {
   /** The nodes among them. */
   private final Multiset<NodeId> hiddenNodes = ConcurrentHashMultiset.create();
 
+  /** The hidden processes that stand for a lease whose names are hidden too. */
+  private final Set<Pid> hiddenLeases = ConcurrentHashMap.newKeySet();
+
   /** The rows with a winner, except locks. */
   private volatile int names;
 
@@ -115,6 +118,7 @@ public final class ClaimTable implements RowTable {
   private @Nullable ClaimRow reservedRow(ClaimRow hiddenRow) {
     return reservations
         .of(hiddenRow.name())
+        .filter(reserved -> !hiddenLeases.contains(reserved.owner()))
         .filter(reserved -> reserved.since() == hiddenRow.winner().orElseThrow().since())
         .map(reserved -> ClaimRow.of(List.of(), Optional.of(reserved), List.of(reserved)))
         .orElse(null);
@@ -204,6 +208,13 @@ public final class ClaimTable implements RowTable {
   public void unhide(NodeId node) {
     addHidden(node, -1);
     hiddenNodes.remove(node);
+  }
+
+  /** Hides or shows the names of the lease for which this process stands. */
+  public void setLeaseHidden(Pid process, boolean isHidden) {
+    if (isHidden ? hiddenLeases.add(process) : hiddenLeases.remove(process)) {
+      addHidden(process, isHidden ? 1 : -1);
+    }
   }
 
   private void addHidden(Object owner, int calls) {

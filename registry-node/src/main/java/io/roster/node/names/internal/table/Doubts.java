@@ -3,6 +3,7 @@ package io.roster.node.names.internal.table;
 import io.roster.core.identity.NodeId;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * With a quorum, whether a name that the table lacks may have an owner. The names thread writes,
@@ -15,6 +16,7 @@ import java.util.Set;
 public final class Doubts {
   private final ClaimTable table;
   private volatile Set<NodeId> holders = Set.of();
+  private final Set<NodeId> unconfirmed = ConcurrentHashMap.newKeySet();
   private volatile long untilNanos = Long.MIN_VALUE;
   private volatile long deathNanos = Long.MIN_VALUE;
   private volatile boolean hasLeader;
@@ -43,7 +45,12 @@ public final class Doubts {
   }
 
   public boolean covers(NameSpan span) {
-    return table.hides(span, holders::contains);
+    return table.hides(span, node -> holders.contains(node) || unconfirmed.contains(node));
+  }
+
+  /** Whether a node is up, and its names are hidden until it confirms them. */
+  public void setUnconfirmed(NodeId node, boolean isUnconfirmed) {
+    var _ = isUnconfirmed ? unconfirmed.add(node) : unconfirmed.remove(node);
   }
 
   public void renewed(long nextUntilNanos, Set<NodeId> otherHolders) {

@@ -72,6 +72,7 @@ final class NodeImport {
                                     new NamesEffect.StopLoser(own, it)))));
     leases.discard(source.leases(), imported);
     long tenure = Objects.requireNonNull(run).tenure();
+    side.registry.keepShowingNames();
     side.view().show(source.table(), () -> side.registry.resume(tenure));
     losses.forEach(effects);
   }

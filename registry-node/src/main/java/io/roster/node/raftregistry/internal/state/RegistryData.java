@@ -80,6 +80,9 @@ public final class RegistryData {
       return false;
     }
 
+    /** The tenure is new, or its node is leaving. Its names follow. */
+    default void tenureSet(NodeId node) {}
+
     /** The lease is new or has another pid. Its names follow. */
     default void leaseSet(LiveLease lease) {}
 
@@ -155,6 +158,7 @@ public final class RegistryData {
       case TenureSet(NodeId node, long number, boolean isLeaving) -> {
         Map<Pid, NameSet> owners = tenure(node).map(NodeTenure::owners).orElseGet(HashMap::new);
         tenures.put(node, new NodeTenure(node, number, isLeaving, owners));
+        observer.tenureSet(node);
       }
       case TenureEnded(NodeId node) ->
           requireNonNull(tenures.remove(node)).owners.values().forEach(this::freeAll);
