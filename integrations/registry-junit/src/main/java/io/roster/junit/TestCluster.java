@@ -91,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
   private final Map<TestNode, NodeServices> started = new ConcurrentHashMap<>();
   private final Set<NodeName> usedNames = new HashSet<>();
   final Map<NodeName, SimFolder> disks = new HashMap<>();
-  private long incarnations;
+  long incarnations;
   private volatile boolean isClosed;
 
   private TestCluster(List<RosterModule> modules, TestStore store, List<String> voters) {
