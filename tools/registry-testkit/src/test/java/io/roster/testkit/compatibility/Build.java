@@ -54,7 +54,12 @@ record Build(String label, Path root) {
     return releasesFrom(5);
   }
 
-  /** Its voters keep no log, so they cannot run beside later ones. */
+  /** The releases from the sixth on, whose voters keep a log. */
+  static List<Build> releasesWithLog() {
+    return releasesFrom(6);
+  }
+
+  /** Its voters keep no log, so they cannot run beside later ones. Only slow tests have it. */
   static Build lastReleaseWithoutLog() {
     return release(5).orElseThrow();
   }

@@ -17,6 +17,12 @@ record Jvm(Process process, Path out, Path log) {
     return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
   }
 
+  /** Writes a line to its standard input. */
+  void tell(String line) throws IOException {
+    process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+    process.getOutputStream().flush();
+  }
+
   /** Waits for the exit code 0, and returns all lines. */
   List<String> awaitSuccess() throws IOException, InterruptedException {
     assertThat(process.waitFor(Lab.DEADLINE)).as("has exited, see %s", log).isTrue();

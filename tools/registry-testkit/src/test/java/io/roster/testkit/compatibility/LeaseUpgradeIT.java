@@ -28,10 +28,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades three nodes under released clients: one by one without voters, and otherwise by a full
- * stop.
+ * Upgrades three nodes under released clients: one by one without voters, and by a full stop if the
+ * voters have no log yet. {@link VoterUpgradeIT} has the voters with a log.
  */
 @Tag("compatibility")
+@Tag("slow")
 @Timeout(value = 15, unit = MINUTES)
 class LeaseUpgradeIT {
 
@@ -42,7 +43,6 @@ class LeaseUpgradeIT {
 
   @ParameterizedTest
   @MethodSource("io.roster.testkit.compatibility.Build#releasesWithLeases")
-  @Tag("slow")
   void the_clients_keep_all_in_an_upgrade_and_a_rollback_without_a_quorum(Build release)
       throws Exception {
     try (var lab = Lab.withServices("lease-upgrade")) {
@@ -73,7 +73,6 @@ class LeaseUpgradeIT {
   }
 
   @Test
-  @Tag("slow")
   @Requires(Requirement.POSTGRES)
   void voters_with_a_database_are_upgraded_and_rolled_back_by_a_full_stop() throws Exception {
     try (var server = LocalPostgres.start();
@@ -96,7 +95,6 @@ class LeaseUpgradeIT {
   }
 
   @Test
-  @Tag("slow")
   void a_new_voter_among_old_ones_exits_and_the_clients_keep_all() throws Exception {
     try (var lab = Lab.withServices("new-voter")) {
       lab.setOption("roster.quorum.voters", NODES);
@@ -111,7 +109,6 @@ class LeaseUpgradeIT {
   }
 
   @Test
-  @Tag("slow")
   void the_clients_keep_all_while_an_upgrade_turns_the_quorum_on_and_an_old_voter_exits()
       throws Exception {
     try (var lab = Lab.withServices("quorum-on")) {
@@ -133,7 +130,6 @@ class LeaseUpgradeIT {
   }
 
   @Test
-  @Tag("slow")
   void an_old_node_without_the_option_exits_beside_a_log() throws Exception {
     try (var lab = Lab.withServices("old-beside-log")) {
       lab.setOption("roster.quorum.voters", List.of("a"));
@@ -258,9 +254,7 @@ class LeaseUpgradeIT {
 
   private void check(String step) throws IOException {
     for (var client : clients) {
-      var input = client.process().getOutputStream();
-      input.write((step + "\n").getBytes(UTF_8));
-      input.flush();
+      client.tell(step);
       whileRunning("the step " + step).until(() -> client.lines().contains(step));
     }
   }

@@ -1,0 +1,126 @@
+package io.roster.testkit.compatibility;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.gson.JsonElement;
+import io.roster.testkit.compatibility.service.LockLoad;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Replaces three voters one at a time, while {@link LockLoad} runs on the release's client. */
+@Tag("compatibility")
+@Timeout(value = 15, unit = MINUTES)
+class VoterUpgradeIT {
+
+  private static final List<String> VOTERS = List.of("a", "b", "c");
+
+  private final Map<String, Lab.Node> nodes = new HashMap<>();
+  @AutoClose private final Lab lab;
+
+  VoterUpgradeIT() throws IOException {
+    lab = Lab.withServices("voter-upgrade");
+    lab.setOption("roster.quorum.voters", VOTERS);
+    lab.setOption("roster.cluster.client-owns", List.of("shop/"));
+  }
+
+  /**
+   * The voter {@code a} returns with an empty disk, so it downloads a snapshot of the other
+   * version. Its new seat also makes {@code b} and {@code c} store one, which their successors must
+   * read.
+   */
+  @ParameterizedTest
+  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithLog")
+  void no_lease_token_or_name_changes_in_an_upgrade_and_a_rollback(Build release) throws Exception {
+    Jvm client = startAll(release);
+
+    for (Build build : List.of(Build.current(), release)) {
+      int stamp = stampOf("b");
+      node("a").jvm().stop();
+      MoreFiles.deleteRecursively(folderOf("a"), RecursiveDeleteOption.ALLOW_INSECURE);
+      rejoin(build, "a", client);
+      Lab.patiently("a snapshot of b").until(() -> stampOf("b") != stamp);
+
+      for (String voter : List.of("b", "c")) {
+        node(voter).jvm().stop();
+        rejoin(build, voter, client);
+      }
+    }
+  }
+
+  /** Returns the client. */
+  private Jvm startAll(Build release) throws IOException {
+    for (String voter : VOTERS) {
+      start(release, voter);
+    }
+    awaitVoters();
+    String addresses = String.join(",", VOTERS.stream().map(lab::linkAddress).toList());
+    Jvm client = lab.run(release, LockLoad.class, List.of(addresses));
+    check(client, "started");
+    return client;
+  }
+
+  private void rejoin(Build build, String voter, Jvm client) throws IOException {
+    start(build, voter);
+    awaitVoters();
+    check(client, build.label() + "-" + voter + "-" + client.lines().size());
+  }
+
+  private void start(Build build, String voter) throws IOException {
+    nodes.put(voter, lab.node(build, voter, VOTERS.toArray(String[]::new)));
+  }
+
+  private void awaitVoters() throws IOException {
+    for (Lab.Node node : nodes.values()) {
+      node.awaitReady();
+      node.admin().json("GET /health/ready", "");
+      node.admin().awaitJson("GET /members", "", VoterUpgradeIT::doAllVote);
+    }
+  }
+
+  private static boolean doAllVote(JsonElement members) {
+    var voters = members.getAsJsonObject().getAsJsonObject("log").getAsJsonArray("voters");
+    assertThat(voters).hasSameSizeAs(VOTERS);
+    return voters.asList().stream()
+        .map(JsonElement::getAsJsonObject)
+        .allMatch(
+            it ->
+                it.get("role").getAsString().matches("leader|voting")
+                    && it.get("trouble").getAsString().isEmpty());
+  }
+
+  private static void check(Jvm client, String step) throws IOException {
+    client.tell(step);
+    Lab.patiently("the step " + step)
+        .failFast("the client has failed, see " + client.log(), () -> !client.process().isAlive())
+        .until(() -> client.lines().contains(step));
+  }
+
+  /** A snapshot begins a new file, whose header has another stamp. */
+  private int stampOf(String voter) throws IOException {
+    try (var in = Files.newInputStream(folderOf(voter).resolve("log"))) {
+      return ByteBuffer.wrap(in.readNBytes(16)).getInt(12);
+    }
+  }
+
+  private Path folderOf(String voter) {
+    return lab.dataDirectory(voter).resolve("log-" + voter);
+  }
+
+  private Lab.Node node(String name) {
+    return Objects.requireNonNull(nodes.get(name));
+  }
+}
