@@ -59,6 +59,11 @@ record Build(String label, Path root) {
     return releasesFrom(6);
   }
 
+  /** Its log records no version. Only slow tests have it. */
+  static Build firstReleaseWithLog() {
+    return release(6).orElseThrow();
+  }
+
   /** Its voters keep no log, so they cannot run beside later ones. Only slow tests have it. */
   static Build lastReleaseWithoutLog() {
     return release(5).orElseThrow();

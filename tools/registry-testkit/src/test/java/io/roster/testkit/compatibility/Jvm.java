@@ -30,6 +30,13 @@ record Jvm(Process process, Path out, Path log) {
     return lines();
   }
 
+  /** Waits for another exit code, and expects the texts in its standard error. */
+  void awaitFailure(String... texts) throws InterruptedException {
+    assertThat(process.waitFor(Lab.DEADLINE)).as("has exited, see %s", log).isTrue();
+    assertThat(process.exitValue()).isNotZero();
+    assertThat(log).content(StandardCharsets.UTF_8).contains(texts);
+  }
+
   /** Sends SIGTERM, and then does the same as {@link #awaitSuccess}. */
   List<String> stop() throws IOException, InterruptedException {
     process.destroy();

@@ -1,6 +1,5 @@
 package io.roster.testkit.compatibility;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -124,7 +123,7 @@ class LeaseUpgradeIT {
 
       node("c").jvm().stop();
       start(lab, Build.lastReleaseWithoutLog(), "c");
-      assertExits(node("c").jvm(), "the other nodes refuse this one");
+      node("c").jvm().awaitFailure("the other nodes refuse this one");
       check("resign");
     }
   }
@@ -140,7 +139,7 @@ class LeaseUpgradeIT {
       lab.setOption("roster.quorum.voters", List.of());
       start(lab, Build.lastReleaseWithoutLog(), "b");
 
-      assertExits(node("b").jvm(), "the other nodes refuse this one");
+      node("b").jvm().awaitFailure("the other nodes refuse this one");
       awaitRoute("a", "GET /health/ready");
     }
   }
@@ -153,13 +152,7 @@ class LeaseUpgradeIT {
   }
 
   private static void assertExitsWithInstructions(Jvm node) throws Exception {
-    assertExits(node, "roster export --freeze", "stop all nodes");
-  }
-
-  private static void assertExits(Jvm node, String... texts) throws Exception {
-    assertThat(node.process().waitFor(Lab.DEADLINE)).as("has exited, see %s", node.log()).isTrue();
-    assertThat(node.process().exitValue()).isNotZero();
-    assertThat(node.log()).content(UTF_8).contains(texts);
+    node.awaitFailure("roster export --freeze", "stop all nodes");
   }
 
   private Build startVotersAndClient(Lab lab) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.gson.JsonElement;
+import io.roster.node.cli.Main;
 import io.roster.testkit.compatibility.service.LockLoad;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,6 +61,46 @@ class VoterUpgradeIT {
         rejoin(build, voter, client);
       }
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_finished_upgrade_refuses_an_old_voter_and_keeps_its_files() throws Exception {
+    Build release = Build.firstReleaseWithLog();
+    Jvm client = startAll(release);
+    for (String voter : List.of("a", "b")) {
+      node(voter).jvm().stop();
+      rejoin(Build.current(), voter, client);
+    }
+    awaitRefusalToFinish("an older one on [c]");
+    node("c").jvm().stop();
+    awaitRefusalToFinish("no vote of [c]");
+    rejoin(Build.current(), "c", client);
+
+    var finish = List.of("finish-upgrade", "--admin=" + node("a").admin().address());
+    assertThat(lab.run(Build.current(), Main.class, finish).awaitSuccess())
+        .anyMatch(it -> it.contains("nodes of earlier versions are refused"));
+    check(client, "finished");
+
+    node("c").jvm().stop();
+    byte[] log = Files.readAllBytes(folderOf("c").resolve("log"));
+    start(release, "c");
+    node("c").jvm().awaitFailure("start the newer Roster");
+    assertThat(folderOf("c").resolve("log")).hasBinaryContent(log);
+
+    // Only a majority with c can now serve the client.
+    rejoin(Build.current(), "c", client);
+    node("a").jvm().stop();
+    check(client, "without-a");
+  }
+
+  private void awaitRefusalToFinish(String cause) {
+    var reply =
+        Lab.patiently("a refusal with " + cause)
+            .until(
+                () -> node("a").admin().send("POST /finish-upgrade", ""),
+                it -> it.statusCode() == 200 || it.body().contains(cause));
+    assertThat(reply.statusCode()).as(reply.body()).isNotEqualTo(200);
   }
 
   /** Returns the client. */
