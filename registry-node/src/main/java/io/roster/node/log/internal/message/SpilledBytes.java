@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -37,11 +36,11 @@ public final class SpilledBytes {
   private static final Logger LOG = Loggers.of(SpilledBytes.class);
   private static final LogLimit WARNINGS = LogLimit.everySeconds(60);
 
-  private final List<ByteBuffer> blocks;
+  private final List<SpilledBlock> blocks;
   private final ByteString end;
   private final int size;
 
-  private SpilledBytes(List<ByteBuffer> blocks, ByteString end, int size) {
+  private SpilledBytes(List<SpilledBlock> blocks, ByteString end, int size) {
     this.blocks = blocks;
     this.end = end;
     this.size = size;
@@ -67,16 +66,16 @@ public final class SpilledBytes {
     return end.size();
   }
 
-  /** Copies these bytes to the heap, unless they are there. */
+  /** Copies these bytes to the heap, unless they are there. Throws if their file is damaged. */
   public ByteString substring(int from, int to) {
     Objects.checkFromToIndex(from, to, size);
     ByteString result = ByteString.EMPTY;
     int at = 0;
-    for (ByteBuffer block : blocks) {
-      int first = Math.clamp((long) from - at, 0, block.limit());
-      int length = Math.clamp((long) to - at, 0, block.limit()) - first;
-      result = result.concat(ByteString.copyFrom(block.slice(first, length)));
-      at += block.limit();
+    for (SpilledBlock block : blocks) {
+      int first = Math.clamp((long) from - at, 0, block.size());
+      int last = Math.clamp((long) to - at, 0, block.size());
+      result = result.concat(block.read(first, last));
+      at += block.size();
     }
     return result.concat(end.substring(Math.max(0, from - at), Math.max(0, to - at)));
   }
@@ -110,7 +109,8 @@ public final class SpilledBytes {
             Files.createTempFile(folder, "roster-snapshot", null), READ, WRITE, DELETE_ON_CLOSE)) {
       all.end.writeTo(Channels.newOutputStream(file));
       var more = new ArrayList<>(blocks);
-      more.add(file.map(FileChannel.MapMode.READ_ONLY, 0, all.heapBytes()));
+      more.add(
+          new SpilledBlock(all.end, file.map(FileChannel.MapMode.READ_ONLY, 0, all.heapBytes())));
       return new SpilledBytes(more, ByteString.EMPTY, all.size);
     } catch (IOException e) {
       if (WARNINGS.allows()) {
