@@ -11,8 +11,7 @@
   <logger name="io.roster" level="${ROSTER_LOG_LEVEL:-INFO}"/>
   <!-- The pool warns for each broken connection. Roster logs an outage once. -->
   <logger name="com.zaxxer.hikari" level="ERROR"/>
-  <!-- MicroRaft writes on the thread of the voters' log, which a blocked output must not stall. -->
-  <logger name="io.microraft" level="OFF"/>
+  <!-- io.microraft has no level here, so that a voter passes its exceptions through Roster's queue. -->
   <!-- Hazelcast warns of every split and merge in detail; Roster logs a summary. -->
   <logger name="com.hazelcast" level="${ROSTER_LOG_LEVEL_HAZELCAST:-OFF}"/>
   <logger name="io.roster.reports" level="${ROSTER_LOG_LEVEL_REPORTS:-WARN}"/>

@@ -2,6 +2,7 @@ package io.roster.core.internal.log;
 
 import io.roster.core.internal.patience.PatientTests;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,22 +26,16 @@ public final class Loggers {
   }
 
   /**
-   * Silences a library that bypasses the queue, unless the application has set its level. SLF4J
-   * cannot set a level, so other backends than Logback get a warning.
+   * Silences a library that bypasses the queue, and passes its errors that have an exception to
+   * {@code target} while it {@code mayLog}. It does nothing if the application has set the
+   * library's level. SLF4J cannot set a level, so other backends than Logback get a warning.
    */
-  public static void turnOff(String library) {
-    Logger logger = LoggerFactory.getLogger(library);
+  public static synchronized void keepOnlyExceptions(
+      String library, Logger target, BooleanSupplier mayLog) {
     try {
-      var level = logger.getClass().getMethod("getLevel");
-      if (level.invoke(logger) == null) {
-        Class<?> type = level.getReturnType();
-        logger
-            .getClass()
-            .getMethod("setLevel", type)
-            .invoke(logger, type.getField("OFF").get(null));
-      }
+      LibraryExceptions.divert(LoggerFactory.getLogger(library), target, mayLog);
     } catch (ReflectiveOperationException otherBackend) {
-      of(library).warn("turn the logger {} off, or a blocked log can stall this node", library);
+      target.warn("set the logger {} to ERROR, or a blocked log can stall this node", library);
     }
   }
 

@@ -2,15 +2,25 @@ package io.roster.testkit.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import com.google.protobuf.ByteString;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
 import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
+import io.roster.node.log.internal.message.RaftEntry;
+import io.roster.node.log.internal.message.RaftPacket;
+import io.roster.node.log.wire.LogCodec;
 import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -253,14 +263,51 @@ class RaftTrapsTest {
   }
 
   @Test
-  void the_library_logs_only_if_the_application_sets_its_level() {
+  void an_exception_that_the_library_catches_is_logged_but_none_of_its_other_lines() {
     var cluster = RaftSim.of(3);
-    cluster.start("a");
-    assertThat(LoggedFailures.LIBRARY.isErrorEnabled()).isTrue();
-
+    LoggedFailures.LIBRARY.detachAndStopAllAppenders();
     LoggedFailures.LIBRARY.setLevel(null);
-    cluster.start("b");
+    cluster.started().runMillis(1000);
+    var lines = LoggedFailures.warnings();
+    LoggedFailures.LIBRARY.error("an error without an exception");
+    var leader = cluster.leader();
+    var follower = cluster.followers().getFirst().stored();
+    var head =
+        new RaftPacket.Head(follower.lineage().log(), leader.stored().id(), leader.status.term());
+    // The library throws at the gap before this entry.
+    var entry = new RaftEntry(1000, head.term(), ByteString.EMPTY, Optional.empty());
+    var append =
+        new RaftPacket.Append(
+            head, follower.lastIndex(), follower.lastTerm(), 0, List.of(entry), 0, 1);
+
+    for (int i = 0; i < 2; i++) {
+      var frame =
+          new Frame(Feature.NAMES, LogCodec.encode(new LogMessage.Raft(follower.id(), 0, append)));
+      cluster.followers().getFirst().frames.onFrame(leader.self(), frame);
+    }
+    cluster.runMillis(100);
+
+    assertThat(lines)
+        .singleElement()
+        .satisfies(
+            it -> {
+              assertThat(it.getFormattedMessage())
+                  .contains("io.microraft", "AppendEntriesRequestHandler");
+              assertThat(it.getThrowableProxy()).isNotNull();
+            });
+    assertThat(LoggedFailures.LIBRARY.isWarnEnabled()).isFalse();
+    assertThat(LoggedFailures.LIBRARY.isAdditive()).isFalse();
+  }
+
+  @Test
+  void the_library_keeps_a_level_that_the_application_has_set() {
+    var cluster = RaftSim.of(3);
+    LoggedFailures.LIBRARY.setLevel(Level.OFF);
+
+    cluster.start("a");
+
     assertThat(LoggedFailures.LIBRARY.isErrorEnabled()).isFalse();
+    LoggedFailures.LIBRARY.setLevel(Level.ERROR);
   }
 
   private static SimLogNode crashAfterSnapshot(RaftSim cluster, SimLogNode voter) {

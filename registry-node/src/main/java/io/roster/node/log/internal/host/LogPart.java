@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
@@ -120,8 +121,9 @@ public final class LogPart {
         context.voters().contains(context.self().name())
             ? Optional.of(new LogVoter(context, this::send, this::announce))
             : Optional.empty();
-    // MicroRaft also warns of ordinary events.
-    voter.ifPresent(_ -> Loggers.turnOff("io.microraft"));
+    // MicroRaft warns of ordinary events, and only logs the exceptions of its own tasks.
+    voter.ifPresent(
+        _ -> Loggers.keepOnlyExceptions("io.microraft", LOG, LogLimit.everySeconds(10)::allows));
   }
 
   public ReplicatedLog log() {
