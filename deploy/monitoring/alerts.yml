@@ -83,6 +83,15 @@ groups:
           summary: "Voter {{ $labels.voter }} has a fault of its disk or its log"
           description: "Repair it before you stop another voter. roster doctor names the fault."
 
+      # Until a majority has reported its digest, the healthy voters can seem to differ too.
+      - alert: RosterVoterDiverged
+        expr: max by (job, voter) (roster_quorum_voter_diverged) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The state of voter {{ $labels.voter }} differs from that of other voters"
+          description: "It may have given wrong replies. Keep all logs. roster doctor gives the remedy."
+
       - alert: RosterQuorumAtRisk
         expr: |
           max by (job) (

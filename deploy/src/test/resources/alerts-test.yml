@@ -250,6 +250,21 @@ tests:
           - {labels: '{alertname="RosterNoLeader"}', value: 1}
           - {labels: '{alertname="RosterVoterTrouble", voter="b"}', value: 1}
 
+  - name: a voter that has diverged is named, but not one that only awaited the majority's digest
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x5}
+      - {series: 'roster_quorum_voter_diverged{job="roster", node="a", voter="a"}', values: 0 1 0x3}
+      - {series: 'roster_quorum_voter_diverged{job="roster", node="a", voter="b"}', values: 0 1x4}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: sum by (alertname, voter) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="RosterVoterDiverged", voter="b"}', value: 1}
+
   - name: a lasting backlog and a single drop are reported, but a burst is not
     interval: 1m
     input_series:

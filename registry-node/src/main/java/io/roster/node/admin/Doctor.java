@@ -194,7 +194,24 @@ public final class Doctor {
             : (areUsable ? WARNING : "") + String.join("; ", findings);
     return List.of(
         unless("leader", log.outage().or(status::refusal), log.leader() + " leads the voters"),
+        unless("voters agree", divergence(status), "no voter's state is known to differ"),
         new Check("voter logs", areUsable, logs));
+  }
+
+  private static Optional<String> divergence(LogStatus status) {
+    var stopped =
+        status.voters().stream()
+            .filter(it -> it.differs() && it.role() != LogStatus.Role.VOTING)
+            .map(it -> it.name().value())
+            .toList();
+    return status
+        .dispute()
+        .or(
+            () ->
+                Optional.of(
+                        "the state of %s differs from that of the majority"
+                            .formatted(examples(stopped)))
+                    .filter(_ -> !stopped.isEmpty()));
   }
 
   static Check examineLetters(DeadLetterCount count) {

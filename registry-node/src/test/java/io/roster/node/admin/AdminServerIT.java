@@ -142,7 +142,7 @@ class AdminServerIT {
   void readiness_includes_the_vote_only_on_request(String role, String trouble, String expected)
       throws IOException {
     assertThat(get("/health/ready?voting=1")).contains("200 OK");
-    var voter = new LogHealth.Row("a", role, 0L, trouble, false);
+    var voter = new LogHealth.Row("a", role, 0L, trouble, false, false);
     log = Optional.of(new LogHealth("b", List.of(), List.of(voter)));
 
     assertThat(get("/health/ready")).contains("200 OK");

@@ -56,14 +56,30 @@ class DoctorTest {
           """)
   void only_a_log_that_costs_a_vote_fails_a_check(
       LogStatus.Role role, String trouble, boolean lacksDirectory, boolean ok, String detail) {
-    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory);
+    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory, false);
     var status =
         new LogStatus(Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty());
 
     var checks = Doctor.examineLog(status);
 
-    assertThat(checks).map(Check::ok).containsExactly(true, ok);
+    assertThat(checks).map(Check::ok).containsExactly(true, true, ok);
     assertThat(checks.getLast().detail()).startsWith(detail);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JOINING, the state of b differs from that of the majority",
+    "VOTING, they see no majority for any state"
+  })
+  void a_voter_whose_state_differs_fails_a_check(LogStatus.Role role, String detail) {
+    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, "", false, true);
+    var status =
+        new LogStatus(Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty());
+
+    assertThat(Doctor.examineLog(status))
+        .filteredOn(it -> !it.ok())
+        .singleElement()
+        .satisfies(it -> assertThat(it.name() + it.detail()).contains("voters agree", detail));
   }
 
   @Test

@@ -102,6 +102,7 @@ final class Findings {
     // The reasons are too long for a headline, so a short finding precedes them.
     add(status.refusal().isPresent(), "bad", "new names and locks are refused");
     status.refusal().ifPresent(text -> add(true, "bad", text));
+    status.dispute().ifPresent(_ -> add(true, "bad", "the states of the voters differ"));
     log.voters()
         .forEach(it -> add(it.hasFailed(), "warn", "voter " + it.name() + " cannot use its log"));
     log.troubles().forEach(text -> add(true, "warn", text));

@@ -20,9 +20,15 @@ public record LogHealth(String leader, List<String> waitingFor, List<Row> voters
    *
    * @param role {@code leader}, {@code voting}, {@code joining}, {@code failed} or {@code absent}
    * @param lag null unless this node hears the leader
+   * @param differs see {@link Seat}
    */
   public record Row(
-      String name, String role, @Nullable Long lag, String trouble, boolean lacksDirectory) {
+      String name,
+      String role,
+      @Nullable Long lag,
+      String trouble,
+      boolean lacksDirectory,
+      boolean differs) {
 
     public boolean votes() {
       return role.equals("leader") || role.equals("voting");
@@ -47,7 +53,8 @@ public record LogHealth(String leader, List<String> waitingFor, List<Row> voters
                         role(it, leader),
                         knowsLags ? it.lag() : null,
                         it.trouble(),
-                        it.lacksDirectory()))
+                        it.lacksDirectory(),
+                        it.differs()))
             .toList());
   }
 

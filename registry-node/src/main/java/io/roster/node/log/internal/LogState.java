@@ -53,6 +53,9 @@ public interface LogState {
   /**
    * A snapshot of the present state, in chunks of any size. The voter reads them between later
    * calls. A large state encodes each chunk only then, so that commands do not wait.
+   *
+   * <p>Voters compare a hash of the chunks. So the same calls must give the same bytes on any JVM,
+   * with or without a restore between them.
    */
   Iterator<ByteString> frozen();
 

@@ -33,8 +33,15 @@ public record LogStatus(
    *
    * @param lag the number of committed entries that it lacks, or zero without a leader
    * @param trouble what is wrong with its disk or its log, or empty
+   * @param differs whether its state differs from the majority's, or from another's without one
    */
-  public record Seat(NodeName name, Role role, long lag, String trouble, boolean lacksDirectory) {}
+  public record Seat(
+      NodeName name,
+      Role role,
+      long lag,
+      String trouble,
+      boolean lacksDirectory,
+      boolean differs) {}
 
   public boolean isUsed() {
     return copies.containsValue(true);
@@ -66,6 +73,18 @@ public record LogStatus(
         .filter(it -> !it.trouble.isEmpty())
         .map(it -> "voter " + it.name + ": " + it.trouble)
         .collect(Collectors.joining("; "));
+  }
+
+  /** Present while voters whose states differ still run, because no majority tells them to stop. */
+  public Optional<String> dispute() {
+    var names =
+        voters.stream().filter(it -> it.differs && it.role == Role.VOTING).map(Seat::name).toList();
+    return Optional.of(names)
+        .filter(it -> !it.isEmpty())
+        .map(
+            it ->
+                "the states of the voters differ on %s, and they still vote, because they see no majority for any state. Start or upgrade the other voters. Keep all logs, because any may be the only correct one"
+                    .formatted(it));
   }
 
   /** The likely reason why a command is not confirmed. */

@@ -16,8 +16,8 @@ public interface LogView {
    * behind, and after a founding. The snapshot may be old; {@link ReplicatedLog#barrier} waits for
    * the rest.
    *
-   * @param isNewLog whether it is this view's first snapshot of the log. If not, the snapshot
-   *     includes all changes that the view has had
+   * @param isNewLog whether it is this view's first snapshot of the log, or replaces what a
+   *     diverged voter has sent. If not, the snapshot includes all changes that the view has had
    */
   void restore(List<ByteString> chunks, boolean isNewLog);
 

@@ -194,7 +194,8 @@ class FindingsTest {
   })
   void a_fault_of_the_log_has_a_short_headline_and_its_reason_below(
       String refusal, String level, String headline) {
-    var seat = new LogStatus.Seat(new NodeName("b"), LogStatus.Role.JOINING, 0, "damaged", false);
+    var seat =
+        new LogStatus.Seat(new NodeName("b"), LogStatus.Role.JOINING, 0, "damaged", false, false);
     var log =
         new LogStatus(
             Optional.of(new NodeName("a")), List.of(seat), Map.of(), refusal.lines().findAny());

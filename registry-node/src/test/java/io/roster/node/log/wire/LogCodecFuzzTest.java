@@ -32,6 +32,7 @@ import io.roster.node.log.internal.message.RaftEntry;
 import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.SpilledBytes;
+import io.roster.node.log.internal.message.StateDigest;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.message.VoterRecord;
@@ -68,7 +69,9 @@ class LogCodecFuzzTest {
               true,
               Optional.of(new Progress(ID, 5, 8)),
               true,
-              Optional.of("too early")),
+              Optional.of("too early"),
+              List.of(new StateDigest(1, 5, 8, 3, -7)),
+              true),
           Status.unusable(List.of(NAME), ""),
           new Invite(PLEDGE, DISK, LINEAGE),
           PLEDGE,

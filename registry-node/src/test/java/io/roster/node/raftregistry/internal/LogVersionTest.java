@@ -126,7 +126,7 @@ class LogVersionTest {
   }
 
   private static LogStatus status(Role role, boolean isUsed) {
-    var seat = new LogStatus.Seat(VOTER, role, 0, "", false);
+    var seat = new LogStatus.Seat(VOTER, role, 0, "", false, false);
     return new LogStatus(
         Optional.of(VOTER), List.of(seat), Map.of(VOTER, isUsed), Optional.empty());
   }

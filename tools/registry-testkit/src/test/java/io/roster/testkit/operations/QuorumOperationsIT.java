@@ -11,10 +11,17 @@ import static io.roster.testkit.operations.OperatedNodes.sqlite;
 import static io.roster.testkit.operations.OperatedNodes.use;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.log.internal.file.DiskFolder;
+import io.roster.node.log.internal.file.LogFile;
+import io.roster.node.log.internal.message.ByteRecords;
+import io.roster.node.log.internal.message.LogImage;
+import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.wire.LogCodec;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.ReadyLine;
@@ -24,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -133,6 +141,61 @@ class QuorumOperationsIT {
               assertThat(metric(b, "roster_quorum_voter_lag", "voter=\"a")).isPositive();
               assertThat(metric(b, "roster_quorum_voter_trouble", "voter=\"a")).isOne();
             });
+  }
+
+  @Test
+  void a_voter_with_another_state_stops_keeps_its_log_and_is_named(@TempDir Path folder)
+      throws Exception {
+    var a = nodes.launch(A.withDataDirectory(folder));
+    Function<String, NodeOptions> voter =
+        name ->
+            NodeOptions.loopback(name, HostPort.of(a.gossipAddress()))
+                .withQuorum("a", "b", "c")
+                .withDataDirectory(folder);
+    var _ = nodes.launch(voter.apply("b"));
+    var first = nodes.launch(voter.apply("c"));
+    eventually().until(() -> first.view().readiness().ready());
+    first.close();
+    Path ofC = folder.resolve("log-c");
+    shiftTimeOfSnapshot(ofC);
+
+    var c = nodes.launch(voter.apply("c"));
+
+    eventually()
+        .untilAsserted(
+            () -> {
+              assertThat(run(a, "doctor"))
+                  .containsPattern("voters agree +WRONG +the state of c differs")
+                  .contains("rename " + ofC);
+              assertThat(metric(a, "roster_quorum_voter_diverged", "voter=\"c")).isOne();
+              assertThat(metric(a, "roster_quorum_voter_diverged", "voter=\"b")).isZero();
+              assertThat(ofC.resolve("diverged")).exists();
+            });
+    c.close();
+    assertThat(Files.move(ofC, folder.resolve("kept")).resolve("log")).isNotEmptyFile();
+    var _ = nodes.launch(voter.apply("c"));
+    eventually()
+        .untilAsserted(
+            () -> {
+              assertThat(run(a, "members")).containsPattern("c (voting|leader)");
+              assertThat(run(a, "doctor")).containsPattern("voters agree +ok");
+            });
+  }
+
+  /** The log stays readable, with correct checksums. */
+  private static void shiftTimeOfSnapshot(Path folder) throws IOException {
+    try (var file = new LogFile(new DiskFolder(folder), A.cluster(), "c", LogFile.BYTES_MAX)) {
+      var records = new ArrayList<>(file.open(ByteString.EMPTY));
+      var snapshot = (LogSnapshot) LogCodec.RECORDS.decodeLogged(records.getFirst());
+      ByteString head = ByteRecords.split(snapshot.image()).getFirst();
+      LogImage was = LogCodec.IMAGES.decodeLogged(head);
+      var wrong = new LogImage(was.nanos() + 1, was.position(), was.receipts());
+      ByteString image =
+          ByteRecords.withLength(LogCodec.IMAGES.encode(wrong))
+              .concat(snapshot.image().whole().substring(Integer.BYTES + head.size()));
+      records.set(0, LogCodec.RECORDS.encode(snapshot.withImage(image)));
+      file.replace(records);
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.roster.testkit.quorum;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.roster.testkit.raft.LoggedFailures;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.SeedRange;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leases of clients under random faults. {@code -Dsim.seed=42} repeats one run. */
 @ExtendWith(LoggedFailures.class)
@@ -67,6 +70,25 @@ class LeasesScheduleTest {
   void a_node_that_resumes_does_not_stand_in_for_a_lease_that_expired_in_its_pause() {
     long seed = 1244;
     oneByOne(seed).check(seed, LeasesScheduleTest::runOneByOne);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {0, 2, 3})
+  void holders_keep_their_leases_when_the_views_of_a_diverged_leader_are_replaced(long seed) {
+    // This fault is never injected. It only keeps the holders busy for that long.
+    var busy =
+        new FaultSchedule<>(List.of(new FaultSchedule.Fault<>(Fault.BLAME, 35_000, 1, 0, 0)));
+    var simulation = new Simulation(seed, false);
+    var run = new Run(simulation, busy, 0);
+    simulation.runFor(Duration.ofSeconds(2));
+    int wrong = run.cluster.leader();
+
+    run.cluster.diverging.add(run.cluster.nodes.get(wrong).id);
+    simulation.runFor(Duration.ofSeconds(35));
+
+    assertThat(run.cluster.leader()).isNotEqualTo(wrong);
+    run.finish();
+    run.checker.checkNoneLost();
   }
 
   private static FaultSchedule<Fault> oneByOne(long seed) {

@@ -52,6 +52,9 @@ abstract class SimCluster {
    */
   final Map<NodeId, Integer> older = new HashMap<>();
 
+  /** The voters whose digests are wrong. Without one, different digests fail the run. */
+  final List<NodeId> diverging = new ArrayList<>();
+
   /** The option of the nodes that start from now on. */
   Optional<Duration> longestLease = Optional.empty();
 

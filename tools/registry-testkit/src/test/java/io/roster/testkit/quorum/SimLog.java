@@ -11,6 +11,7 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.host.LogPart;
 import io.roster.node.log.internal.message.LogMessage.Pledge;
@@ -57,7 +58,11 @@ final class SimLog implements Transport {
             "sim",
             List.copyOf(node.voters),
             Optional.of(folder).filter(_ -> cluster.hasDisks),
-            () -> new WatchedState(new RegistryState(longestLease), cluster.owners),
+            () ->
+                new WatchedState(
+                    new RegistryState(longestLease),
+                    cluster.owners,
+                    () -> cluster.diverging.contains(node.id)),
             voterThread,
             cluster.simulation.fork(),
             cluster.limits.of(1 << 15, 30));
@@ -111,6 +116,15 @@ final class SimLog implements Transport {
 
   @Override
   public Sent send(NodeName peer, Lane lane, Frame frame) {
+    if (cluster.diverging.isEmpty()
+        && part().log().status().voters().stream().anyMatch(LogStatus.Seat::differs)) {
+      // In an event of its own, because a voter catches everything.
+      cluster.simulation.after(
+          Duration.ZERO,
+          () -> {
+            throw new AssertionError(node.id + " sees voters whose digests differ");
+          });
+    }
     if (!cluster.hasDisks && isPledge(frame)) {
       chair = Optional.of(peer);
       pledgedNanos = cluster.simulation.nowNanos();

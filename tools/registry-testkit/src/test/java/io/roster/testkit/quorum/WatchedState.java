@@ -1,5 +1,6 @@
 package io.roster.testkit.quorum;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.node.log.internal.LogState;
@@ -7,10 +8,11 @@ import io.roster.node.raftregistry.internal.format.RegistryChange;
 import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Reports claims in the order of the log. A node can learn of its own after it was replaced. */
-record WatchedState(LogState state, Owners owners) implements LogState {
+record WatchedState(LogState state, Owners owners, BooleanSupplier differs) implements LogState {
 
   @Override
   public ByteString apply(NodeId proposer, ByteString command, Consumer<ByteString> changes) {
@@ -40,7 +42,11 @@ record WatchedState(LogState state, Owners owners) implements LogState {
 
   @Override
   public Iterator<ByteString> frozen() {
-    return state.frozen();
+    // A chunk without items changes the digest, but no reply.
+    var empty = ByteString.copyFrom(new byte[] {1});
+    return differs.getAsBoolean()
+        ? Iterators.concat(state.frozen(), List.of(empty).iterator())
+        : state.frozen();
   }
 
   @Override

@@ -18,6 +18,11 @@ import java.util.function.Consumer;
 final class Ledger implements LogState {
   static final long POISON = 0;
 
+  /** What a diverged state has in place of a number. */
+  static final long WRONG = -1000;
+
+  boolean failsNext;
+
   private final RaftSim cluster;
   private final Runnable onChunk;
   private final List<ByteString> items = new ArrayList<>();
@@ -33,6 +38,12 @@ final class Ledger implements LogState {
 
   static long number(ByteString bytes) {
     return bytes.asReadOnlyByteBuffer().getLong();
+  }
+
+  /** Changes one more item, and tells no view. */
+  void corrupt() {
+    var wrong = bytes(WRONG, Long.BYTES);
+    items.set(items.contains(wrong) ? items.indexOf(wrong) - 1 : items.size() - 1, wrong);
   }
 
   @Override
@@ -54,8 +65,9 @@ final class Ledger implements LogState {
     if (number(command) == POISON) {
       throw new IllegalArgumentException("poison");
     } else if (number(command) > 0) {
-      items.add(command);
-      changes.accept(command);
+      items.add(failsNext ? bytes(WRONG, Long.BYTES) : command);
+      failsNext = false;
+      changes.accept(items.getLast());
     }
     return bytes(items.size() - 1, cluster.replyBytes);
   }

@@ -1,7 +1,5 @@
 package io.roster.testkit.raft;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.node.log.internal.LogOutcome;
@@ -28,6 +26,9 @@ final class LedgerView implements LogView {
     final Map<Long, NodeId> proposers = new HashMap<>();
 
     long lastNumber;
+
+    /** Whether a test makes a state diverge, so that views can be wrong. */
+    boolean mayDiverge;
   }
 
   LedgerView(History history) {
@@ -36,7 +37,8 @@ final class LedgerView implements LogView {
 
   @Override
   public void restore(List<ByteString> chunks, boolean isNewLog) {
-    assertThat(isNewLog).isNotEqualTo(items.contains(Ledger.number(chunks.getFirst())));
+    boolean knowsLog = items.contains(Ledger.number(chunks.getFirst()));
+    require(isNewLog != knowsLog || (isNewLog && history.mayDiverge), "a wrong isNewLog");
     require(isNewLog || chunks.size() >= items.size(), "a view went back");
     restores++;
     items.clear();
@@ -48,6 +50,9 @@ final class LedgerView implements LogView {
   public void apply(ByteString change) {
     long number = Ledger.number(change);
     items.add(number);
+    if (history.mayDiverge) {
+      return;
+    }
     var longest = history.logs.computeIfAbsent(items.getFirst(), _ -> new ArrayList<>());
     if (longest.size() < items.size()) {
       longest.add(number);
@@ -64,7 +69,9 @@ final class LedgerView implements LogView {
     history.proposers.put(number, proposer);
     return outcome -> {
       if (outcome instanceof LogOutcome.Applied(var reply)) {
-        require(items.lastIndexOf(number) == Ledger.number(reply), "a view lacks its own write");
+        require(
+            history.mayDiverge || items.lastIndexOf(number) == Ledger.number(reply),
+            "a view lacks its own write");
       } else if (outcome instanceof LogOutcome.Refused) {
         require(
             history.logs.values().stream().noneMatch(it -> it.contains(number)), "it was applied");

@@ -253,7 +253,7 @@ class LogLeaderTest {
 
     assertThat(cluster.outsider().sees().leader()).contains(leader.name);
     assertThat(cluster.outsider().sees().voters())
-        .contains(new LogStatus.Seat(behind.name, LogStatus.Role.ABSENT, 7, "", false));
+        .contains(new LogStatus.Seat(behind.name, LogStatus.Role.ABSENT, 7, "", false, false));
   }
 
   private void pauseAll(int millis) {

@@ -9,6 +9,8 @@ import io.roster.net.transport.Frame;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Raft;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.message.StateDigest;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
@@ -16,6 +18,7 @@ import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +59,7 @@ final class RaftSim {
 
   private final List<Predicate<Packet>> stalls = new ArrayList<>();
   private final List<Packet> stalled = new ArrayList<>();
+  private final Map<List<Long>, StateDigest> digests = new HashMap<>();
   private long incarnations;
 
   record Packet(SimLogNode from, SimLogNode to, Frame frame, LogMessage message) {
@@ -69,13 +73,30 @@ final class RaftSim {
     this.simulation = simulation;
     network = new SimNetwork<>(simulation, LinkQuality.lan());
     named = names("abcde".substring(0, size));
-    LoggedFailures.reportTo(
-        line ->
-            simulation.after(
-                Duration.ZERO,
-                () -> {
-                  throw new AssertionError(line);
-                }));
+    LoggedFailures.reportTo(this::fail);
+  }
+
+  /** In an event of its own, because a voter catches everything. */
+  private void fail(String violation) {
+    simulation.after(
+        Duration.ZERO,
+        () -> {
+          throw new AssertionError(violation);
+        });
+  }
+
+  void expectDivergence() {
+    history.mayDiverge = true;
+  }
+
+  /** Also compares voters that never hear each other's digest. */
+  void checkDigests(Status sent) {
+    for (StateDigest digest : sent.digests()) {
+      var first = digests.putIfAbsent(List.of(digest.log(), digest.index()), digest);
+      if (first != null && !first.equals(digest) && !history.mayDiverge) {
+        fail("a false alarm: " + digest + " after " + first);
+      }
+    }
   }
 
   static RaftSim of(int size) {

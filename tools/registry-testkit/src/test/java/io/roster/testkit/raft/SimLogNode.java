@@ -24,9 +24,12 @@ import io.roster.testkit.sim.SimScheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** One node from its start to its crash. */
 final class SimLogNode implements Transport {
@@ -48,10 +51,12 @@ final class SimLogNode implements Transport {
   Duration chunkTime = Duration.ZERO;
   Runnable beforeSync = () -> {};
   Runnable afterRewrite = () -> {};
+  UnaryOperator<Status> announces = it -> it;
   double fill;
   long receivedBytes;
   private final RaftSim cluster;
   private final NodeId id;
+  private @Nullable Ledger ledger;
 
   SimLogNode(RaftSim cluster, NodeId id, SimFolder disk) {
     this.cluster = cluster;
@@ -78,7 +83,12 @@ final class SimLogNode implements Transport {
 
   private LogState newState() {
     voterThread.spend(loadTime);
-    return new Ledger(cluster, () -> voterThread.spend(chunkTime));
+    ledger = new Ledger(cluster, () -> voterThread.spend(chunkTime));
+    return ledger;
+  }
+
+  Ledger ledger() {
+    return Objects.requireNonNull(ledger);
   }
 
   private void sync() {
@@ -170,7 +180,16 @@ final class SimLogNode implements Transport {
     }
     if (message instanceof Status sent) {
       status = sent;
+      cluster.checkDigests(sent);
+      Status changed = announces.apply(sent);
+      if (!changed.equals(sent)) {
+        return post(peer, new Frame(frame.feature(), LogCodec.encode(changed)), changed);
+      }
     }
+    return post(peer, frame, message);
+  }
+
+  private Sent post(NodeName peer, Frame frame, LogMessage message) {
     SimLogNode to = cluster.nodes.get(peer);
     if (to != null) {
       cluster.simulation.after(

@@ -251,6 +251,11 @@ public final class NodeMetrics implements AutoCloseable {
         "1 if the voter reports a fault of its disk or its log",
         () -> orNaN(row.get().map(it -> it.trouble().isEmpty() ? 0 : 1)),
         tag);
+    gauge(
+        "roster.quorum.voter.diverged",
+        "1 if the voter's state differs from the majority's, or from another's without a majority",
+        () -> orNaN(row.get().map(it -> it.differs() ? 1 : 0)),
+        tag);
   }
 
   private void installStore(FleetAdmin fleet) {

@@ -193,7 +193,10 @@ public final class LogPart {
     if (status.leader().isPresent()) {
       ledNanos = now;
     }
-    String next = now - ledNanos > WARNING_NANOS ? status.obstacle() : status.troubles();
+    String next =
+        now - ledNanos > WARNING_NANOS
+            ? status.obstacle()
+            : status.dispute().orElseGet(status::troubles);
     if (next.isEmpty()) {
       warning = next;
     } else if (!next.equals(warning) && now - warnedNanos >= WARNING_NANOS) {

@@ -33,6 +33,8 @@ public sealed interface LogMessage {
    * @param givesWay whether it would rather not lead
    * @param isUsed whether its copy has had a batch
    * @param refusal why its state refuses commands for now
+   * @param digests its latest ones. Voters of release cad23193 send none
+   * @param hasDiverged whether it has stopped because the majority has another state
    */
   record Status(
       Optional<VoterDisk> disk,
@@ -44,10 +46,16 @@ public sealed interface LogMessage {
       boolean givesWay,
       Optional<Progress> progress,
       boolean isUsed,
-      Optional<String> refusal)
+      Optional<String> refusal,
+      List<StateDigest> digests,
+      boolean hasDiverged)
       implements LogMessage {
 
     public static Status unusable(List<NodeName> voters, String trouble) {
+      return unusable(voters, trouble, false);
+    }
+
+    public static Status unusable(List<NodeName> voters, String trouble, boolean hasDiverged) {
       return new Status(
           Optional.empty(),
           voters,
@@ -58,7 +66,9 @@ public sealed interface LogMessage {
           true,
           Optional.empty(),
           false,
-          Optional.empty());
+          Optional.empty(),
+          List.of(),
+          hasDiverged);
     }
 
     public Lineage lineage() {
@@ -135,6 +145,7 @@ public sealed interface LogMessage {
   /**
    * Subscribes to a voter's feed, and acknowledges the first {@code position} changes.
    *
+   * @param log zero asks for a snapshot, if possible of that position or later
    * @param rewinds whether later changes must be sent again
    */
   record Follow(long log, long position, boolean rewinds) implements LogMessage {}

@@ -77,6 +77,10 @@ public final class AppliedLog {
     return state.refusal();
   }
 
+  long nanos() {
+    return nanos;
+  }
+
   public long position() {
     return position;
   }

@@ -47,6 +47,7 @@ public final class LogClient implements ReplicatedLog {
   private final LogMessage.Sender sender;
   private final LogView view;
   private final PresentVoters present;
+  private final ViewFeeders feeders;
   private final Proposals proposals;
   private final Map<NodeName, Progress> witnessed = new HashMap<>();
   private volatile LogStatus status;
@@ -63,6 +64,10 @@ public final class LogClient implements ReplicatedLog {
   private long submittedNanos;
   private Timers.Scheduled wakeUp = () -> false;
   private boolean hasGap;
+
+  /** Whether the view may be wrong. It then takes no changes, and waits for a snapshot. */
+  private boolean isDoubted;
+
   private boolean isSubmitPlanned;
 
   private record Source(NodeName name, long log, int term) {
@@ -83,6 +88,7 @@ public final class LogClient implements ReplicatedLog {
     this.sender = sender;
     this.view = view;
     present = new PresentVoters(scheduler);
+    feeders = new ViewFeeders(present);
     proposals = new Proposals(self);
     status = present.summary(voters, Optional.empty());
   }
@@ -118,7 +124,7 @@ public final class LogClient implements ReplicatedLog {
 
   public void receive(NodeId from, LogMessage message) {
     switch (message) {
-      case Changes changes when changes.log() == lineage.log() -> apply(changes);
+      case Changes changes when changes.log() == followedLog() -> apply(from.name(), changes);
       case Status voter -> {
         present.heard(from.name(), voter);
         voter.progress().ifPresent(it -> witnessed.merge(from.name(), it, Progress::then));
@@ -128,7 +134,9 @@ public final class LogClient implements ReplicatedLog {
       case Behind() when download == null && source != null && source.name.equals(from.name()) ->
           download = new SnapshotDownload(from.name(), Fetch.FOR_VIEW, sender);
       case Piece piece ->
-          Optional.ofNullable(download).flatMap(it -> it.add(from, piece)).ifPresent(this::restore);
+          Optional.ofNullable(download)
+              .flatMap(it -> it.add(from, piece))
+              .ifPresent(it -> restore(from.name(), it));
       default -> {}
     }
   }
@@ -157,7 +165,12 @@ public final class LogClient implements ReplicatedLog {
   private void chooseSource() {
     Optional<Status> voter = present.source(lineage, voters.size());
     Source best = voter.map(Source::of).orElse(null);
-    if (!Objects.equals(best, source)) {
+    boolean isMisled = feeders.review(voter);
+    if (isMisled) {
+      isDoubted = true;
+      feeders.clear();
+    }
+    if (isMisled || !Objects.equals(best, source)) {
       source = best;
       subscribe();
     }
@@ -166,6 +179,10 @@ public final class LogClient implements ReplicatedLog {
       status = next;
       view.statusChanged(next);
     }
+  }
+
+  private long followedLog() {
+    return isDoubted ? 0 : lineage.log();
   }
 
   private void subscribe() {
@@ -179,20 +196,26 @@ public final class LogClient implements ReplicatedLog {
     if (download != null) {
       download.ask();
     } else if (source != null) {
-      sender.send(source.name, new Follow(lineage.log(), position, hasGap));
+      sender.send(source.name, new Follow(followedLog(), position, hasGap));
     }
     followedNanos = scheduler.nowNanos();
     unacknowledgedBytes = 0;
     hasGap = false;
   }
 
-  private void restore(LogSnapshot snapshot) {
+  private void restore(NodeName from, LogSnapshot snapshot) {
+    download = null;
     List<ByteString> chunks = ByteRecords.split(snapshot.image());
     LogImage image = LogCodec.IMAGES.decodeLogged(chunks.removeFirst());
-    boolean isNewLog = !snapshot.lineage().equals(lineage);
-    download = null;
+    boolean isNewLog = isDoubted || !snapshot.lineage().equals(lineage);
     if (isNewLog || image.position() > position) {
+      isDoubted = true; // A damaged temporary file can end the restore halfway.
       view.restore(chunks, isNewLog);
+      isDoubted = false;
+      if (isNewLog) {
+        feeders.clear();
+      }
+      feeders.fed(from, image.position());
       lineage = snapshot.lineage();
       position = image.position();
       receipt = null;
@@ -200,13 +223,14 @@ public final class LogClient implements ReplicatedLog {
     subscribe();
   }
 
-  private void apply(Changes message) {
+  private void apply(NodeName from, Changes message) {
     hasGap |= message.position() > position;
     long at = message.position();
     for (ByteString change : message.changes()) {
       if (at++ == position) {
         position++;
         unacknowledgedBytes += LogMessage.weight(change);
+        feeders.fed(from, position);
         view.apply(change);
       }
     }
@@ -242,7 +266,7 @@ public final class LogClient implements ReplicatedLog {
   private void submit(boolean repeats) {
     Source to = source;
     if (to != null
-        && to.log == lineage.log()
+        && to.log == followedLog()
         && (proposals.startNext(scheduler.nowNanos()) || repeats)) {
       receipt = null;
       submittedNanos = scheduler.nowNanos();

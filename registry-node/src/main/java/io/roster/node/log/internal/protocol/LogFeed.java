@@ -55,6 +55,11 @@ public final class LogFeed {
     return bytes - bytesBefore(snapshotPosition);
   }
 
+  /** Whether a new snapshot would be nearer to that position than the last. */
+  public boolean hasChangesBefore(long position) {
+    return snapshotPosition < Math.min(position, end());
+  }
+
   public void snapshotTaken() {
     kept.subList(0, (int) (snapshotPosition - first)).clear();
     first = snapshotPosition;

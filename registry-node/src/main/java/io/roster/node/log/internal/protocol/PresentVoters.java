@@ -84,6 +84,7 @@ public final class PresentVoters {
     return all().stream()
         .filter(it -> it.lineage().includes(current))
         .filter(it -> it.leader().isPresent() && it.disk().isPresent())
+        .filter(it -> !new DigestVotes(this).isOutvoted(it))
         .max(
             Comparator.comparingInt((Status it) -> it.lineage().ids().size())
                 .thenComparingInt(Status::term)
@@ -100,7 +101,9 @@ public final class PresentVoters {
       var role = of(name).map(it -> role(it, source)).orElse(LogStatus.Role.ABSENT);
       String trouble = of(name).map(Status::trouble).orElse("");
       boolean inMemory = of(name).flatMap(Status::disk).filter(it -> !it.isDurable()).isPresent();
-      seats.add(new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble, inMemory));
+      boolean differs = of(name).filter(new DigestVotes(this)::differs).isPresent();
+      seats.add(
+          new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble, inMemory, differs));
     }
     return new LogStatus(
         source.flatMap(Status::leader),

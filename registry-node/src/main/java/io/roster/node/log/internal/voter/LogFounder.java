@@ -17,6 +17,7 @@ import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.AppliedLog;
+import io.roster.node.log.internal.protocol.DigestVotes;
 import io.roster.node.log.internal.protocol.FoundingPlan;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import io.roster.node.log.internal.protocol.SnapshotDownload;
@@ -79,6 +80,7 @@ final class LogFounder {
     }
     var sources =
         present.all().stream()
+            .filter(it -> !new DigestVotes(present).isOutvoted(it))
             .sorted(Comparator.comparing(it -> !it.leads()))
             .flatMap(it -> it.disk().stream())
             .filter(

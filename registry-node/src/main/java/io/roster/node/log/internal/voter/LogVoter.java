@@ -8,6 +8,8 @@ import io.roster.node.log.internal.file.UnusableLogException;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.message.StateDigest;
+import io.roster.node.log.internal.protocol.DigestVotes;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import io.roster.node.log.internal.protocol.VoterDistances;
 import java.io.UncheckedIOException;
@@ -19,7 +21,8 @@ import org.slf4j.Logger;
 
 /**
  * A voter from its start to its stop. It announces its status, and opens its store again after a
- * failure of the disk. Damage, or an exception of the state, stops it until the node restarts.
+ * failure of the disk. Damage, or an exception of the state, stops it until the node restarts. A
+ * state that differs from the majority's stops it until an operator replaces its folder.
  */
 public final class LogVoter {
   private static final Logger LOG = Loggers.of(LogVoter.class);
@@ -36,6 +39,7 @@ public final class LogVoter {
   private final Consumer<Status> announcer;
   private final PresentVoters present;
   private final DiskWatch watch;
+  private final DivergenceMark divergence;
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
   private Optional<OpenVoter> open = Optional.empty();
   private volatile Status announced;
@@ -56,6 +60,7 @@ public final class LogVoter {
     distances =
         new VoterDistances(context.self().name(), context.voters(), context.scheduler(), sender);
     watch = new DiskWatch(context.scheduler());
+    divergence = new DivergenceMark(context.folder());
     announced = Status.unusable(context.voters(), "");
     repeatedNanos = context.scheduler().nowNanos();
     failedNanos = repeatedNanos - REOPEN_NANOS;
@@ -101,8 +106,7 @@ public final class LogVoter {
         () -> {
           long now = context.scheduler().nowNanos();
           if (open.isEmpty() && fatal.isEmpty() && now - failedNanos >= REOPEN_NANOS) {
-            var store = new VoterStore(context, watch);
-            open = Optional.of(new OpenVoter(context, store, present, sender, this::turn));
+            openStore();
           }
           present.forgetSilent();
           review();
@@ -165,8 +169,30 @@ public final class LogVoter {
     }
   }
 
+  private void openStore() {
+    watch.run(divergence::sync);
+    if (!divergence.isSet()) {
+      var store = new VoterStore(context, watch);
+      open = Optional.of(new OpenVoter(context, store, present, sender, this::turn));
+    }
+  }
+
+  private void stopDiverged(StateDigest majority, Status own) {
+    divergence.set();
+    LOG.error(
+        "{}: {}. The majority has {}, and this voter has {}",
+        context.self(),
+        divergence.trouble(),
+        majority,
+        own.digests());
+    watch.run(divergence::sync); // After a failure, each attempt to open the store repeats it.
+    closeStore();
+  }
+
   private void review() {
-    present.heard(context.self().name(), status());
+    Status own = status();
+    present.heard(context.self().name(), own);
+    new DigestVotes(present).against(own).ifPresent(it -> stopDiverged(it, own));
     open.ifPresent(it -> it.review(distances, givesWay(), holdsTime));
   }
 
@@ -218,6 +244,9 @@ public final class LogVoter {
   }
 
   private Status status() {
+    if (divergence.isSet()) {
+      return Status.unusable(context.voters(), divergence.trouble(), true);
+    }
     String trouble = fatal.isEmpty() ? watch.trouble() : fatal;
     return open.map(it -> it.status(trouble, givesWay()))
         .orElseGet(() -> Status.unusable(context.voters(), trouble));

@@ -11,6 +11,7 @@ import io.roster.node.log.internal.message.VoterRecord;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import io.roster.node.log.internal.protocol.SeatRules;
 import io.roster.node.log.internal.protocol.VoterDistances;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -129,7 +130,9 @@ final class OpenVoter {
         givesWay,
         raft.map(RaftHost::progress),
         store.isUsed(),
-        raft.flatMap(RaftHost::refusal));
+        raft.flatMap(RaftHost::refusal),
+        raft.map(RaftHost::digests).orElse(List.of()),
+        false);
   }
 
   void close() {

@@ -21,6 +21,7 @@ import io.roster.node.log.internal.message.LogMessage.Progress;
 import io.roster.node.log.internal.message.LogMessage.Raft;
 import io.roster.node.log.internal.message.LogStep;
 import io.roster.node.log.internal.message.RaftPacket;
+import io.roster.node.log.internal.message.StateDigest;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.SeatRules;
 import io.roster.node.log.internal.protocol.VoterDistances;
@@ -129,6 +130,10 @@ final class RaftHost {
     return replica.applied.refusal();
   }
 
+  List<StateDigest> digests() {
+    return replica.digests.latest();
+  }
+
   Map<NodeName, Long> lags() {
     return leading().map(RaftLeader::lags).orElse(Map.of());
   }
@@ -144,8 +149,7 @@ final class RaftHost {
       case Progress past when past.id().equals(id) && past.log() == log ->
           hasLostSeat |= past.index() > store.lastIndex();
       case Busy(int term) when term == node.state().term() -> heard(from.name());
-      case Follow follow ->
-          replica.feed.follow(from.name(), follow, context.scheduler().nowNanos());
+      case Follow follow -> run(() -> replica.follow(node.state().log(), from.name(), follow));
       case Batch batch when leading().isPresent() -> leading().orElseThrow().add(batch);
       case Batch batch when batch.proposer().equals(from) ->
           leader().ifPresent(it -> sender.send(it, batch));
@@ -196,7 +200,7 @@ final class RaftHost {
     timing.expectRoundTrip(distances.tripNanos());
     // With both delays, commands would fail before the election ends.
     isReluctant = givesWay && !lacksSoundMajority;
-    replica.feed.forgetSilent(now);
+    replica.review(now);
     if (leader().isPresent()) {
       ledNanos = now;
       timing.leaderKnown();

@@ -2,21 +2,24 @@ package io.roster.node.log.internal.voter;
 
 import com.google.protobuf.ByteString;
 import io.microraft.impl.log.RaftLog;
+import io.roster.core.identity.NodeName;
 import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Follow;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.protocol.AppliedLog;
 import io.roster.node.log.internal.protocol.LogFeed;
+import io.roster.node.log.internal.protocol.StateDigests;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.concurrent.Executor;
 
 /**
- * Applies committed entries, feeds their changes to the nodes, and takes snapshots. The library's
- * own snapshots count only entries, and one on request can corrupt its log in memory.
+ * Applies committed entries, feeds their changes to the nodes, and takes snapshots and digests. The
+ * library's own snapshots count only entries, and one on request can corrupt its log in memory.
  */
 final class VoterReplica {
   /** Entries and changes up to this size cause no snapshot. */
@@ -25,7 +28,14 @@ final class VoterReplica {
   /** Other tasks run between such slices of a snapshot's encoding. */
   private static final long SLICE_NANOS = 5_000_000L;
 
+  /** Digests are more frequent, and nothing waits for them. */
+  private static final long DIGEST_SLICE_NANOS = 1_000_000L;
+
+  /** A voter that has more entries to apply takes no digest, because the others have newer ones. */
+  private static final int DIGEST_BACKLOG_MAX = 512;
+
   final AppliedLog applied;
+  final StateDigests digests;
   final LogFeed feed;
   private final VoterStore store;
   private final VoterContext context;
@@ -39,6 +49,10 @@ final class VoterReplica {
 
   private Iterator<ByteString> unread = Collections.emptyIterator();
   private long entryBytes;
+  private long appliedIndex;
+
+  /** The rest of an image that is read only for its digest. */
+  private Iterator<ByteString> unhashed = Collections.emptyIterator();
 
   /** Starts from the stored snapshot. */
   VoterReplica(
@@ -54,9 +68,12 @@ final class VoterReplica {
     latest = store.snapshot();
     applied = new AppliedLog(context.states().get(), store.snapshot());
     feed = new LogFeed(store.snapshot().lineage().log(), applied.position(), sender);
+    appliedIndex = latest.index();
+    digests = new StateDigests(latest.lineage().log(), applied, context.scheduler().nowNanos());
   }
 
   void apply(RaftLog log, long index) {
+    appliedIndex = index;
     Object operation = log.getLogEntry(index).getOperation();
     if (operation instanceof Seats seats) {
       snapshot(log, index, seats);
@@ -67,9 +84,51 @@ final class VoterReplica {
     applied.apply(step, feed::add, receipts::add);
     feed.publish(receipts);
     entryBytes += LogMessage.weight(step);
+    boolean needsDigest = digests.entryApplied(context.scheduler().nowNanos());
     // At such a multiple, the library would take a snapshot unless it finds one.
     if (index % context.snapshotEntries() == 0 || hasOutgrownSnapshot()) {
       snapshot(log, index, latest.seats());
+    } else if (needsDigest && log.lastLogOrSnapshotIndex() - index <= DIGEST_BACKLOG_MAX) {
+      startDigest();
+    }
+  }
+
+  /** A node that doubts its view gets a new snapshot, so that the view does not go back. */
+  void follow(RaftLog log, NodeName node, Follow follow) {
+    boolean isDoubted = follow.log() == 0 && follow.position() > 0;
+    if (isDoubted && !unread.hasNext() && feed.hasChangesBefore(follow.position())) {
+      snapshot(log, appliedIndex, latest.seats());
+    }
+    if (!isDoubted || !unread.hasNext()) {
+      feed.follow(node, follow, context.scheduler().nowNanos());
+    }
+  }
+
+  void review(long nowNanos) {
+    feed.forgetSilent(nowNanos);
+    if (digests.checkQuiet(nowNanos)) {
+      startDigest();
+    }
+  }
+
+  /** Drops an unfinished digest, so that the heap holds only one copy of the state for them. */
+  private void startDigest() {
+    boolean isRunning = unhashed.hasNext();
+    unhashed = digests.image(appliedIndex);
+    if (!isRunning) {
+      later.execute(this::hash);
+    }
+  }
+
+  private void hash() {
+    long start = context.scheduler().nowNanos();
+    while (unhashed.hasNext() && context.scheduler().nowNanos() - start < DIGEST_SLICE_NANOS) {
+      unhashed.next();
+    }
+    if (unhashed.hasNext()) {
+      later.execute(this::hash);
+    } else {
+      unhashed = Collections.emptyIterator(); // Frees the state's copy.
     }
   }
 
@@ -86,7 +145,7 @@ final class VoterReplica {
     LogSnapshot previous = latest;
     int term = log.getLogEntry(index).getTerm();
     latest = new LogSnapshot(previous.lineage(), index, term, seats, SpilledBytes.EMPTY);
-    unread = applied.image();
+    unread = digests.image(index);
     // A follower that lags a little then needs no snapshot.
     int kept = RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(context.snapshotEntries());
     log.setSnapshot(RaftStorage.entryOf(latest), Math.max(previous.index(), index - kept));
