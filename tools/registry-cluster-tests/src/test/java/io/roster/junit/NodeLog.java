@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class NodeLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
   private final Logger log = (Logger) LoggerFactory.getLogger("io.roster");
-  private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
 
   NodeLog() {
     start();
@@ -19,12 +20,23 @@ final class NodeLog extends AppenderBase<ILoggingEvent> implements AutoCloseable
   }
 
   List<String> linesWith(String text) {
-    return lines.stream().filter(line -> line.contains(text)).toList();
+    return events.stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(line -> line.contains(text))
+        .toList();
+  }
+
+  List<String> warningsOf(Class<?> type) {
+    return events.stream()
+        .filter(it -> it.getLevel().equals(Level.WARN) && it.getLoggerName().equals(type.getName()))
+        .map(ILoggingEvent::getFormattedMessage)
+        .toList();
   }
 
   @Override
   protected void append(ILoggingEvent event) {
-    lines.add(event.getFormattedMessage());
+    event.prepareForDeferredProcessing();
+    events.add(event);
   }
 
   @Override

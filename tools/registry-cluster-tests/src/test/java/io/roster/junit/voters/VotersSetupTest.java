@@ -1,13 +1,13 @@
 package io.roster.junit.voters;
 
-import static io.roster.junit.voters.Voters.ADDRESS;
+import static io.roster.junit.Owners.ADDRESS;
+import static io.roster.junit.Owners.claim;
+import static io.roster.junit.Owners.idle;
+import static io.roster.junit.Owners.own;
 import static io.roster.junit.voters.Voters.TIMEOUT;
 import static io.roster.junit.voters.Voters.TTL;
 import static io.roster.junit.voters.Voters.VOTERS;
-import static io.roster.junit.voters.Voters.claim;
-import static io.roster.junit.voters.Voters.idle;
 import static io.roster.junit.voters.Voters.options;
-import static io.roster.junit.voters.Voters.own;
 import static io.roster.junit.voters.Voters.start;
 import static org.assertj.core.api.Assertions.assertThat;
 

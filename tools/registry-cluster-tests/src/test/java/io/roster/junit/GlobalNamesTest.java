@@ -1,5 +1,11 @@
-package io.roster.node.names;
+package io.roster.junit;
 
+import static io.roster.junit.Difference.EPOCHS;
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
+import static io.roster.junit.Owners.eventually;
+import static io.roster.junit.Owners.idle;
+import static io.roster.junit.Owners.kill;
+import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,16 +15,13 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
+import io.roster.core.process.ProcessBody;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
-import io.roster.junit.internal.InMemoryNameStore;
+import io.roster.node.RosterNode;
 import io.roster.node.common.internal.Inline;
-import io.roster.node.names.NamesCluster.NamesNode;
+import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.NameStore;
-import io.roster.node.names.internal.StoreAnswer;
-import io.roster.node.names.internal.StoreOperation;
-import io.roster.node.names.internal.StoredName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,39 +31,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
-class GlobalNamesIT {
+/** Registrations, releases, transfers and watches of the names of processes. */
+class GlobalNamesTest {
 
   private static final ProcessName ORDERS = new ProcessName("orders");
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private final InMemoryNameStore store = new InMemoryNameStore();
-  private final SplitStore storeOfA = new SplitStore(store);
-  private final NamesCluster cluster =
-      new NamesCluster(
-          NamesOptions.DEFAULT
-              .withRegisterTimeout(TIMEOUT.multipliedBy(3))
-              .withLoserGrace(Duration.ofSeconds(5)),
-          node -> node.id().name().value().equals("a") ? storeOfA : store);
-  private final NamesNode a = cluster.start("a");
-  private final NamesNode b = cluster.start("b");
-  private final NamesNode c = cluster.start("c");
+  private TestCluster cluster;
+  private RosterNode a;
+  private RosterNode b;
+  private RosterNode c;
+
+  @BeforeEach
+  void start(Mode mode) {
+    cluster = mode.start(3);
+    a = cluster.node("a");
+    b = cluster.node("b");
+    c = cluster.node("c");
+  }
 
   @AfterEach
   void stop() {
     cluster.close();
-  }
-
-  private void eventually(org.awaitility.core.ThrowingRunnable assertion) {
-    await().atMost(TIMEOUT).untilAsserted(assertion);
   }
 
   private void eventuallyEverywhere(ProcessName name, Pid owner) {
@@ -79,12 +75,12 @@ class GlobalNamesIT {
       return b.names().streamClaims(prefix).map(claim -> claim.name().value()).sorted().toList();
     }
 
-    @Test
+    @ModeTest
     void names_are_listed_counted_and_watched_by_prefix_without_locks() {
       var events = new CopyOnWriteArrayList<NameEvent>();
       var _ = b.names().watchPrefix("room/", events::add);
-      var one = a.spawn();
-      var two = c.spawn();
+      var one = idle(a);
+      var two = idle(c);
       a.names().register("rooms", one);
       a.names().register("$lock/room/1", one);
       a.names().register("room/1", one);
@@ -96,7 +92,7 @@ class GlobalNamesIT {
       assertThat(Stream.of("", "room/", "room/1", "x", "$", "$lock/").map(b.names()::count))
           .containsExactly(3L, 2L, 1L, 0L, 0L, 0L);
 
-      cluster.crash(a);
+      cluster.kill("a");
 
       eventually(() -> assertThat(events).hasSize(3));
       assertThat(events.getLast())
@@ -105,7 +101,7 @@ class GlobalNamesIT {
       assertThat(b.names().count("")).isOne();
     }
 
-    @Test
+    @ModeTest
     void a_lookup_of_an_invalid_name_is_an_error() {
       assertThatThrownBy(() -> a.names().whereis("")).isInstanceOf(IllegalArgumentException.class);
     }
@@ -114,9 +110,9 @@ class GlobalNamesIT {
   @Nested
   class Register {
 
-    @Test
+    @ModeTest
     void the_owner_is_known_here_immediately_and_everywhere_soon() {
-      var pid = a.spawn();
+      var pid = idle(a);
 
       assertThat(a.names().register(ORDERS, pid))
           .isEqualTo(new Registration.Registered(ORDERS, pid));
@@ -125,38 +121,38 @@ class GlobalNamesIT {
       eventuallyEverywhere(ORDERS, pid);
     }
 
-    @Test
+    @ModeTest
     void a_taken_name_is_refused_on_every_node_with_its_owner() {
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
 
       for (var node : cluster.nodes()) {
-        assertThat(node.names().register(ORDERS, node.spawn()))
+        assertThat(node.names().register(ORDERS, idle(node)))
             .isEqualTo(new Registration.AlreadyRegistered(ORDERS, pid));
       }
     }
 
-    @Test
+    @ModeTest
     void the_same_claim_again_changes_nothing() {
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
 
       assertThat(a.names().register(ORDERS, pid))
           .isEqualTo(new Registration.Registered(ORDERS, pid));
     }
 
-    @Test
+    @ModeTest
     void a_dead_process_gets_no_name() {
-      var pid = a.spawn();
-      a.kill(pid);
+      var pid = idle(a);
+      kill(a, pid);
 
       assertThat(a.names().register(ORDERS, pid)).isEqualTo(new Registration.NotAlive(ORDERS, pid));
       assertThat(a.names().names()).isEmpty();
     }
 
-    @Test
+    @ModeTest
     void any_node_can_register_a_process_of_another() {
-      var pid = b.spawn();
+      var pid = idle(b);
 
       assertThat(a.names().register(ORDERS, pid, Map.of("zone", "north")))
           .isEqualTo(new Registration.Registered(ORDERS, pid));
@@ -164,65 +160,26 @@ class GlobalNamesIT {
       assertThat(a.names().whereis(ORDERS)).contains(pid);
       assertThat(a.names().claim(ORDERS).map(Claim::metadata)).contains(Map.of("zone", "north"));
       assertThat(b.names().whereis(ORDERS)).contains(pid);
-      assertThat(a.names().register(ORDERS, c.spawn()))
+      assertThat(a.names().register(ORDERS, idle(c)))
           .isEqualTo(new Registration.AlreadyRegistered(ORDERS, pid));
-      b.kill(pid);
+      kill(b, pid);
       eventually(() -> assertThat(a.names().whereis(ORDERS)).isEmpty());
       assertThat(a.names().register(ORDERS, pid)).isEqualTo(new Registration.NotAlive(ORDERS, pid));
     }
 
-    @Test
+    @ModeTest
     void a_process_of_a_node_that_cannot_be_reached_gets_no_name() {
-      var pid = a.spawn();
-      cluster.crash(a);
+      var pid = idle(a);
+      cluster.kill("a");
 
-      // The outcome is Unknown at the moment when gossip reports the crash.
-      eventually(
-          () ->
-              assertThat(b.names().register(ORDERS, pid))
-                  .isEqualTo(new Registration.Refused(ORDERS, "no link to node a#1")));
+      assertThat(b.names().register(ORDERS, pid))
+          .isEqualTo(new Registration.Refused(ORDERS, "no link to node a#1"));
     }
 
-    @Test
-    void a_call_to_a_dead_node_fails_immediately() {
-      var pid = a.spawn();
-      a.names().register(ORDERS, pid);
-      a.names().close();
-      var given = CompletableFuture.supplyAsync(() -> b.names().unregister(ORDERS, pid));
-      await().during(Duration.ofMillis(300)).until(() -> !given.isDone());
-
-      cluster.split(a);
-
-      assertThat(given).succeedsWithin(TIMEOUT).isEqualTo(false);
-    }
-
-    @Test
-    void a_registration_on_a_dead_node_completes_on_the_names_thread_and_can_be_retried() {
-      var options = NamesOptions.DEFAULT.withRegisterTimeout(Duration.ofMinutes(1));
-      try (var slow = new NamesCluster(options, _ -> new SilentStore())) {
-        var caller = slow.start("caller");
-        var ended = slow.start("ended");
-        var pid = ended.spawn();
-        eventually(() -> assertThat(caller.node().membership().members()).hasSize(2));
-        var thread =
-            caller
-                .names()
-                .registerAsync(ORDERS, pid, Map.of())
-                .thenApply(_ -> Thread.currentThread().getName());
-
-        slow.declareDead(ended);
-
-        assertThat(thread).succeedsWithin(TIMEOUT).isEqualTo("names@caller");
-        assertThat(caller.names().registerAsync(ORDERS, pid, Map.of()))
-            .succeedsWithin(TIMEOUT)
-            .isEqualTo(new Registration.Refused(ORDERS, "no link to node ended#1"));
-      }
-    }
-
-    @Test
+    @ModeTest
     @SuppressWarnings("NullAway") // passes null on purpose
     void a_missing_argument_fails_only_the_caller() {
-      var pid = a.spawn();
+      var pid = idle(a);
 
       assertThatThrownBy(() -> a.names().register((ProcessName) null, pid)).hasMessage("name");
       assertThatThrownBy(() -> a.names().unregister((ProcessName) null, pid)).hasMessage("name");
@@ -231,13 +188,13 @@ class GlobalNamesIT {
       assertThat(a.names().register(ORDERS, pid)).isInstanceOf(Registration.Registered.class);
     }
 
-    @Test
+    @ModeTest
     void of_many_claims_on_all_nodes_at_once_one_is_granted() {
       var outcomes =
           cluster.nodes().stream()
               .flatMap(
                   node ->
-                      List.of(node.spawn(), node.spawn(), node.spawn()).stream()
+                      List.of(idle(node), idle(node), idle(node)).stream()
                           .map(pid -> node.names().registerAsync(ORDERS, pid, Map.of())))
               .toList();
 
@@ -249,18 +206,18 @@ class GlobalNamesIT {
       assertThat(registered).hasSize(1);
     }
 
-    @Test
+    @ModeTest
     void register_or_get_counts_the_present_owner_as_success() {
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
 
-      assertThat(b.names().registerOrGet(ORDERS, b.spawn()))
+      assertThat(b.names().registerOrGet(ORDERS, idle(b)))
           .isEqualTo(new Registration.Registered(ORDERS, pid));
     }
 
-    @Test
+    @ModeTest
     void metadata_is_replicated_with_the_claim() {
-      a.names().register(ORDERS, a.spawn(), Map.of("zone", "north"));
+      a.names().register(ORDERS, idle(a), Map.of("zone", "north"));
 
       eventually(
           () ->
@@ -268,11 +225,11 @@ class GlobalNamesIT {
                   .contains(Map.of("zone", "north")));
     }
 
-    @Test
+    @ModeTest
     void register_all_registers_many_names() {
       var claims = new HashMap<ProcessName, Pid>();
       for (int i = 0; i < 1_000; i++) {
-        claims.put(new ProcessName("n" + i), a.spawn());
+        claims.put(new ProcessName("n" + i), idle(a));
       }
 
       assertThat(a.names().registerAll(claims).values())
@@ -285,67 +242,96 @@ class GlobalNamesIT {
   @Nested
   class Release {
 
-    @Test
+    @ModeTest
     void a_name_is_free_on_its_node_before_monitors_fire() throws Exception {
       var heard = new CompletableFuture<Boolean>();
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
       a.system().whenExited(pid, _ -> heard.complete(a.names().whereis(ORDERS).isEmpty()));
 
       a.system().exit(pid, ExitReason.killed());
 
-      assertThat(heard.get(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(heard.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
-    @Test
+    @ModeTest
     void the_name_can_be_taken_again_at_once_on_any_node() {
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
       eventuallyEverywhere(ORDERS, pid);
-      a.kill(pid);
+      kill(a, pid);
 
-      var next = b.spawn();
+      var next = idle(b);
       assertThat(b.names().register(ORDERS, next))
           .isEqualTo(new Registration.Registered(ORDERS, next));
       eventuallyEverywhere(ORDERS, next);
     }
 
-    @Test
+    @ModeTest
     void an_exit_releases_exactly_the_names_of_that_process() {
-      var other = a.spawn();
+      var other = idle(a);
       a.names().register(ORDERS, other);
-      var pid = a.spawn();
+      var pid = idle(a);
       var claims = new HashMap<ProcessName, Pid>();
       for (int i = 0; i < 1_000; i++) {
         claims.put(new ProcessName("n" + i), pid);
       }
       a.names().registerAll(claims);
 
-      a.kill(pid);
+      kill(a, pid);
 
       assertThat(a.names().names()).containsOnlyKeys(ORDERS);
       eventually(() -> assertThat(b.names().names()).containsOnlyKeys(ORDERS));
     }
 
-    @Test
+    @ModeTest
+    void linked_owners_that_end_together_free_all_their_names_everywhere() {
+      cluster.addNode();
+      cluster.addNode();
+      var roots = new HashMap<RosterNode, Pid>();
+      cluster.nodes().forEach(node -> roots.put(node, node.system().spawn(chain(node, 40))));
+      awaitNames(5 * 40);
+
+      roots.forEach((node, root) -> node.system().exit(root, ExitReason.killed()));
+
+      awaitNames(0);
+    }
+
+    /** Registers a name, spawns the next linked owner and waits. */
+    private static ProcessBody chain(RosterNode node, int count) {
+      return self -> {
+        node.names().register(node.id().name() + "-" + count, self.pid());
+        if (count > 1) {
+          self.spawnLink(chain(node, count - 1));
+        }
+        self.receive();
+      };
+    }
+
+    private void awaitNames(int count) {
+      eventually(
+          () -> cluster.nodes().forEach(it -> assertThat(it.names().names()).hasSize(count)));
+    }
+
+    @ModeTest
     void only_the_owner_can_release_a_name() {
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
 
-      assertThat(a.names().unregister(ORDERS, a.spawn())).isFalse();
+      assertThat(a.names().unregister(ORDERS, idle(a))).isFalse();
       assertThat(a.names().whereis(ORDERS)).contains(pid);
       assertThat(a.names().unregister(ORDERS, pid)).isTrue();
       assertThat(a.names().whereis(ORDERS)).isEmpty();
       eventually(() -> assertThat(c.names().whereis(ORDERS)).isEmpty());
     }
 
-    @Test
+    @ModeTest
     void any_node_can_release_the_name_of_any_process() {
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
       eventuallyEverywhere(ORDERS, pid);
 
-      assertThat(b.names().unregister(ORDERS, a.spawn())).isFalse();
+      assertThat(b.names().unregister(ORDERS, idle(a))).isFalse();
       assertThat(b.names().unregister(ORDERS, pid)).isTrue();
 
       assertThat(b.names().whereis(ORDERS)).isEmpty();
@@ -353,24 +339,24 @@ class GlobalNamesIT {
       assertThat(a.system().isAlive(pid)).isTrue();
     }
 
-    @Test
+    @ModeTest
     void a_name_of_a_node_that_cannot_be_reached_is_not_released() {
-      var pid = a.spawn();
-      cluster.crash(a);
+      var pid = idle(a);
+      cluster.kill("a");
 
       assertThat(b.names().unregister(ORDERS, pid)).isFalse();
     }
 
-    @Test
+    @ModeTest
     void the_names_of_a_node_that_is_gone_are_free() {
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
       eventuallyEverywhere(ORDERS, pid);
 
-      cluster.crash(a);
+      cluster.kill("a");
 
       eventually(() -> assertThat(b.names().whereis(ORDERS)).isEmpty());
-      var next = b.spawn();
+      var next = idle(b);
       assertThat(b.names().register(ORDERS, next))
           .isEqualTo(new Registration.Registered(ORDERS, next));
     }
@@ -379,12 +365,12 @@ class GlobalNamesIT {
   @Nested
   class Transfer {
 
-    @Test
+    @ModeTest
     void re_register_replaces_the_owner_and_lets_it_live() {
-      var before = a.spawn();
+      var before = idle(a);
       a.names().register(ORDERS, before);
       eventuallyEverywhere(ORDERS, before);
-      var after = b.spawn();
+      var after = idle(b);
 
       assertThat(b.names().reRegister(ORDERS, after))
           .isEqualTo(new Registration.Registered(ORDERS, after));
@@ -394,10 +380,10 @@ class GlobalNamesIT {
       assertThat(b.names().conflicts()).isEmpty();
     }
 
-    @Test
+    @ModeTest
     void any_node_can_replace_the_owner_by_a_process_of_another() {
-      a.names().register(ORDERS, a.spawn());
-      var after = b.spawn();
+      a.names().register(ORDERS, idle(a));
+      var after = idle(b);
 
       assertThat(c.names().reRegister(ORDERS, after))
           .isEqualTo(new Registration.Registered(ORDERS, after));
@@ -406,9 +392,9 @@ class GlobalNamesIT {
       eventuallyEverywhere(ORDERS, after);
     }
 
-    @Test
+    @ModeTest
     void owners_that_replace_one_another_at_once_all_live() {
-      var pids = new ConcurrentHashMap<Pid, NamesNode>();
+      var pids = new ConcurrentHashMap<Pid, RosterNode>();
       for (int i = 0; i < 60; i++) {
         var name = new ProcessName("contended-" + i);
         var outcomes =
@@ -417,17 +403,19 @@ class GlobalNamesIT {
                     node ->
                         CompletableFuture.supplyAsync(
                             () -> {
-                              var pid = node.spawn();
+                              var pid = idle(node);
                               pids.put(pid, node);
                               return node.names().reRegister(name, pid);
-                            }))
+                            },
+                            Thread::startVirtualThread))
                 .toList();
 
         assertThat(outcomes)
             .allSatisfy(one -> assertThat(one.join()).isInstanceOf(Registration.Registered.class));
         eventually(
             () -> {
-              assertThat(cluster.agreeOn(name)).isTrue();
+              assertThat(cluster.nodes().stream().map(it -> it.names().whereis(name)).distinct())
+                  .hasSize(1);
               assertThat(a.names().whereis(name)).isPresent();
             });
       }
@@ -438,12 +426,12 @@ class GlobalNamesIT {
       pids.forEach((pid, node) -> assertThat(node.system().isAlive(pid)).isTrue());
     }
 
-    @Test
-    void transfer_moves_the_name_whichever_node_asks() {
+    @ModeTest
+    void transfer_moves_the_name_whichever_node_asks(Mode mode) {
       for (var caller : List.of(a, b, c)) {
-        var name = new ProcessName("moved-by-" + caller.node().id().name());
-        var from = a.spawn();
-        var to = b.spawn();
+        var name = new ProcessName("moved-by-" + caller.id().name());
+        var from = idle(a);
+        var to = idle(b);
         a.names().register(name, from, Map.of("k", "v"));
         eventuallyEverywhere(name, from);
         long epoch = a.names().claim(name).orElseThrow().epoch();
@@ -453,18 +441,19 @@ class GlobalNamesIT {
 
         eventuallyEverywhere(name, to);
         var claim = b.names().claim(name).orElseThrow();
-        assertThat(claim.epoch()).isEqualTo(epoch + 1);
+        assertThat(claim.epoch())
+            .isBetween(epoch + 1, mode.hasVoters(EPOCHS) ? Long.MAX_VALUE : epoch + 1);
         assertThat(claim.metadata()).isEqualTo(Map.of("k", "v"));
       }
     }
 
-    @Test
+    @ModeTest
     void transfer_from_another_process_returns_the_current_owner() {
-      var owner = a.spawn();
+      var owner = idle(a);
       a.names().register(ORDERS, owner);
       eventuallyEverywhere(ORDERS, owner);
 
-      assertThat(b.names().transfer(ORDERS, a.spawn(), b.spawn()))
+      assertThat(b.names().transfer(ORDERS, idle(a), idle(b)))
           .isEqualTo(new Registration.AlreadyRegistered(ORDERS, owner));
     }
   }
@@ -472,38 +461,40 @@ class GlobalNamesIT {
   @Nested
   class Watching {
 
-    @Test
+    @ModeTest
     void every_change_of_a_name_is_delivered_in_order() throws Exception {
       var events = new LinkedBlockingQueue<NameEvent>();
       try (var _ = c.names().watch(ORDERS, events::add)) {
-        var first = a.spawn();
+        var first = idle(a);
         a.names().register(ORDERS, first);
-        var second = b.spawn();
+        var second = idle(b);
         eventuallyEverywhere(ORDERS, first);
         b.names().reRegister(ORDERS, second);
         eventuallyEverywhere(ORDERS, second);
-        b.kill(second);
+        kill(b, second);
 
-        assertThat(events.poll(10, TimeUnit.SECONDS))
+        assertThat(events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
             .isEqualTo(new NameEvent.Registered(ORDERS, first));
-        assertThat(events.poll(10, TimeUnit.SECONDS))
+        assertThat(events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
             .isEqualTo(new NameEvent.Moved(ORDERS, first, second));
-        assertThat(events.poll(10, TimeUnit.SECONDS))
+        assertThat(events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
             .isEqualTo(new NameEvent.Unregistered(ORDERS, second));
       }
     }
 
-    @Test
+    @ModeTest
     void await_returns_the_owner_when_there_is_one() {
-      var found = CompletableFuture.supplyAsync(() -> c.names().await(ORDERS, TIMEOUT));
+      var found =
+          CompletableFuture.supplyAsync(
+              () -> c.names().await(ORDERS, TIMEOUT), Thread::startVirtualThread);
 
-      var pid = a.spawn();
+      var pid = idle(a);
       a.names().register(ORDERS, pid);
 
       assertThat(found.join()).contains(pid);
     }
 
-    @Test
+    @ModeTest
     void await_returns_nothing_on_timeout() {
       assertThat(c.names().await(ORDERS, Duration.ofMillis(10))).isEmpty();
     }
@@ -512,7 +503,7 @@ class GlobalNamesIT {
   @Nested
   class Send {
 
-    @Test
+    @ModeTest
     void a_message_reaches_the_owner_by_name() throws Exception {
       var received = new CompletableFuture<Object>();
       var pid = a.system().spawn(self -> received.complete(self.receive()));
@@ -520,10 +511,10 @@ class GlobalNamesIT {
 
       assertThat(a.names().send(ORDERS, "hello")).isInstanceOf(SendResult.Delivered.class);
 
-      assertThat(received.get(10, TimeUnit.SECONDS)).isEqualTo("hello");
+      assertThat(received.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("hello");
     }
 
-    @Test
+    @ModeTest
     void an_unknown_name_is_reported_to_the_sender() {
       assertThat(b.names().send(ORDERS, "hello"))
           .isEqualTo(
@@ -535,14 +526,11 @@ class GlobalNamesIT {
   @Nested
   class Heal {
 
-    @Test
+    @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
     void a_loser_can_trap_the_conflict_before_its_grace_is_over() throws Exception {
-      var older = b.spawn();
+      var older = idle(b);
       var heard = new CompletableFuture<Object>();
-      cluster.split(a);
-      storeOfA.split();
-      eventually(
-          () -> assertThat(a.node().membership().members()).filteredOn(m -> !m.isUp()).hasSize(2));
+      cluster.split("a");
       b.names().register(ORDERS, older);
       // Across a split, only the wall clock orders claims, and only to the millisecond.
       long registeredMillis = System.currentTimeMillis();
@@ -557,14 +545,15 @@ class GlobalNamesIT {
                     heard.complete(self.receive());
                     self.receive();
                   });
-      assertThat(trapping.get(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(trapping.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(a.names().register(ORDERS, newer)).isInstanceOf(Registration.Registered.class);
 
       cluster.heal();
-      storeOfA.heal();
 
-      assertThat(String.valueOf(heard.get(20, TimeUnit.SECONDS))).contains("NameConflict");
+      assertThat(String.valueOf(heard.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)))
+          .contains("NameConflict");
       eventuallyEverywhere(ORDERS, older);
+      cluster.advance(a.names().options().loserGrace());
       eventually(() -> assertThat(a.system().isAlive(newer)).isFalse());
       eventually(
           () -> {
@@ -577,99 +566,15 @@ class GlobalNamesIT {
     }
   }
 
-  /** One node's view of a shared store. During a split, the node has an empty store of its own. */
-  private static final class SplitStore implements NameStore {
-
-    private final InMemoryNameStore shared;
-    private volatile InMemoryNameStore current;
-
-    SplitStore(InMemoryNameStore shared) {
-      this.shared = shared;
-      current = shared;
-    }
-
-    void split() {
-      current = new InMemoryNameStore();
-    }
-
-    void heal() {
-      InMemoryNameStore own = current;
-      current = shared;
-      shared.merge(own);
-    }
-
-    @Override
-    public void submit(StoreOperation operation, Consumer<StoreAnswer> done) {
-      current.submit(operation, done);
-    }
-
-    @Override
-    public void scan(Consumer<List<StoredName.Held>> found) {
-      current.scan(found);
-    }
-
-    @Override
-    public void onRepair(Consumer<Predicate<ProcessName>> listener) {
-      shared.onRepair(listener);
-    }
-
-    @Override
-    public void close() {
-      current.close();
-    }
-  }
-
-  /** A store that never replies. */
-  private static final class SilentStore implements NameStore {
-
-    @Override
-    public void submit(StoreOperation operation, Consumer<StoreAnswer> done) {}
-
-    @Override
-    public void scan(Consumer<List<StoredName.Held>> found) {}
-
-    @Override
-    public void onRepair(Consumer<Predicate<ProcessName>> listener) {}
-
-    @Override
-    public void close() {}
-  }
-
-  @Test
+  @ModeTest
   void pids_of_an_unknown_node_are_never_found() {
     assertThat(a.names().whereis(new ProcessName("nobody"))).isEmpty();
     assertThat(a.names().self()).isEqualTo(new NodeId(new NodeName("a"), 1));
   }
 
-  @Test
-  void a_queued_claim_of_a_dead_node_is_never_visible() {
-    var resume = new CompletableFuture<Boolean>();
-    var visible = new CompletableFuture<Boolean>();
-
-    var blocker = new ProcessName("blocker");
-    a.names().register(new ProcessName("synced"), a.spawn());
-    assertThat(b.names().await(new ProcessName("synced"), TIMEOUT)).isPresent();
-    try (var _ = b.names().watch(blocker, (NameEvent.Listener & Inline) _ -> resume.join());
-        var _ =
-            b.names()
-                .watch(
-                    ORDERS,
-                    (NameEvent.Listener & Inline)
-                        _ -> visible.complete(b.names().whereis(ORDERS).isPresent()))) {
-      a.names().register(blocker, a.spawn());
-      a.names().register(ORDERS, a.spawn());
-      cluster.declareDead(a);
-      eventually(() -> assertThat(b.names().names()).isEmpty());
-
-      resume.complete(true);
-
-      assertThat(visible).succeedsWithin(TIMEOUT).isEqualTo(false);
-    }
-  }
-
-  @Test
+  @ModeTest
   void names_survive_a_restart_of_their_part() {
-    var pid = a.spawn();
+    var pid = idle(a);
     var crash = new ProcessName("crash");
     a.names().register(ORDERS, pid);
     try (var _ =

@@ -1,15 +1,12 @@
-package io.roster.junit.voters;
+package io.roster.junit;
 
-import static io.roster.junit.voters.Voters.ADDRESS;
-import static io.roster.junit.voters.Voters.TIMEOUT;
-import static io.roster.junit.voters.Voters.TTL;
-import static io.roster.junit.voters.Voters.VOTERS;
-import static io.roster.junit.voters.Voters.afterDown;
-import static io.roster.junit.voters.Voters.claim;
-import static io.roster.junit.voters.Voters.idle;
-import static io.roster.junit.voters.Voters.options;
-import static io.roster.junit.voters.Voters.own;
-import static io.roster.junit.voters.Voters.start;
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
+import static io.roster.junit.Owners.ADDRESS;
+import static io.roster.junit.Owners.afterDown;
+import static io.roster.junit.Owners.claim;
+import static io.roster.junit.Owners.idle;
+import static io.roster.junit.Owners.own;
+import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
@@ -19,31 +16,35 @@ import io.roster.core.naming.Registration.AlreadyRegistered;
 import io.roster.core.naming.Registration.Refused;
 import io.roster.core.naming.Registration.Registered;
 import io.roster.core.signal.ExitReason;
-import io.roster.junit.TestCluster;
 import io.roster.net.client.Lease;
 import io.roster.node.RosterNode;
 import io.roster.node.names.claim.Claim;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a name or a lock passes from one owner to the next. */
 @Timeout(180)
-class VotersNamesTest {
+class NextOwnersTest {
+  private static final Duration TTL = Duration.ofSeconds(30);
   private static final ProcessName NAME = new ProcessName("n");
 
-  @AutoClose private final TestCluster cluster = start("d");
-  private final RosterNode a = cluster.node("a");
-  private final RosterNode d = cluster.node("d");
+  @AutoClose private final TestCluster cluster;
+  private final RosterNode a;
+  private final RosterNode d;
 
-  @Test
+  NextOwnersTest(Mode mode) {
+    cluster = mode.start(4);
+    a = cluster.node("a");
+    d = cluster.node("d");
+  }
+
+  @ModeTest
   void a_transfer_needs_the_present_owner_and_keeps_the_metadata_and_age() {
     Claim first = own(a, "n");
     Pid next = idle(d);
@@ -57,7 +58,7 @@ class VotersNamesTest {
     assertThat(claim(a, "n").since()).isEqualTo(first.since());
   }
 
-  @Test
+  @ModeTest
   void re_register_replaces_the_owner_and_the_metadata() {
     Claim first = own(a, "n");
     Pid next = idle(d);
@@ -82,8 +83,7 @@ class VotersNamesTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"a", "b", "d"})
+  @ModeTest(cases = {"a", "b", "d"})
   void a_name_is_free_when_a_monitor_of_its_owner_fires(String watcher) {
     RosterNode node = cluster.node(watcher);
     Pid owner = own(a, "n").owner();
@@ -98,8 +98,9 @@ class VotersNamesTest {
     assertThat(successor).succeedsWithin(TIMEOUT).isInstanceOf(Registered.class);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"c", "d"})
+  @ModeTest(
+      onlyWithVoters = GRANTS_IN_A_SPLIT,
+      cases = {"c", "d"})
   void rivals_and_clients_wait_until_the_owners_of_a_cut_off_node_have_ended(String cutOff)
       throws InterruptedException {
     RosterNode node = cluster.node(cutOff);
@@ -134,15 +135,15 @@ class VotersNamesTest {
         .thenCompose(_ -> node.names().registerAsync(NAME, next, Map.of()));
   }
 
-  @Test
+  @ModeTest
   void tokens_grow_through_the_crash_of_each_voter_and_of_all_nodes() {
     var epochs = new ArrayList<Long>();
     var tokens = new ArrayList<Long>();
-    for (String voter : VOTERS) {
+    for (String voter : List.of("a", "b", "c")) {
       epochs.add(own(cluster.node(voter), "n").epoch());
       tokens.add(cluster.node(voter).locks().tryLock("job").orElseThrow().token());
       cluster.kill(voter);
-      cluster.addNode(options(voter, VOTERS));
+      cluster.addNode(voter);
     }
 
     cluster.restartAll();
@@ -153,7 +154,7 @@ class VotersNamesTest {
     assertThat(tokens).isSorted().doesNotHaveDuplicates();
   }
 
-  @Test
+  @ModeTest
   void owners_outlast_an_advance_of_the_test_clock_but_not_a_restart_of_all_nodes() {
     Claim owned = own(d, "n");
     Lease lease = cluster.client().lease(TTL);

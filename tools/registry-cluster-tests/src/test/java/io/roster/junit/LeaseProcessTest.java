@@ -1,19 +1,17 @@
-package io.roster.junit.voters;
+package io.roster.junit;
 
-import static io.roster.junit.voters.Voters.ADDRESS;
-import static io.roster.junit.voters.Voters.TIMEOUT;
-import static io.roster.junit.voters.Voters.TTL;
-import static io.roster.junit.voters.Voters.afterDown;
-import static io.roster.junit.voters.Voters.claim;
-import static io.roster.junit.voters.Voters.idle;
-import static io.roster.junit.voters.Voters.start;
+import static io.roster.junit.Difference.LEASES_IN_A_SPLIT;
+import static io.roster.junit.Owners.ADDRESS;
+import static io.roster.junit.Owners.afterDown;
+import static io.roster.junit.Owners.claim;
+import static io.roster.junit.Owners.idle;
+import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration.Registered;
 import io.roster.core.signal.ExitReason;
-import io.roster.junit.TestCluster;
 import io.roster.net.client.Lease;
 import io.roster.node.RosterNode;
 import io.roster.node.names.NameEvent;
@@ -21,18 +19,24 @@ import io.roster.node.names.claim.Claim;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The process that stands for a lease. */
 @Timeout(180)
-class VotersLeasesTest {
-  @AutoClose private final TestCluster cluster = start("d");
-  private final RosterNode d = cluster.node("d");
-  private final Lease lease = cluster.client("a").lease(TTL);
-  private final long token = lease.lock("job", Duration.ZERO).orElseThrow();
+class LeaseProcessTest {
+  private static final Duration TTL = Duration.ofSeconds(30);
+
+  @AutoClose private final TestCluster cluster;
+  private final RosterNode d;
+  private final Lease lease;
+  private final long token;
+
+  LeaseProcessTest(Mode mode) {
+    cluster = mode.start(4);
+    d = cluster.node("d");
+    lease = cluster.client("a").lease(TTL);
+    token = lease.lock("job", Duration.ZERO).orElseThrow();
+  }
 
   private Claim register() {
     assertThat(lease.register("web", ADDRESS)).isTrue();
@@ -40,9 +44,17 @@ class VotersLeasesTest {
     return claim(d, "web");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"kill", "leave", "pause", "split"})
+  @ModeTest(cases = {"kill", "leave", "pause"})
   void a_lease_gets_a_new_pid_and_epoch_when_its_node_is_lost_and_keeps_all_else(String fault) {
+    loseItsNode(fault);
+  }
+
+  @ModeTest(onlyWithVoters = LEASES_IN_A_SPLIT)
+  void a_lease_moves_to_the_majority_when_its_node_is_cut_off() {
+    loseItsNode("split");
+  }
+
+  private void loseItsNode(String fault) {
     Claim before = register();
     var down = afterDown(d, before.owner());
     var events = new ConcurrentLinkedQueue<NameEvent>();
@@ -71,7 +83,7 @@ class VotersLeasesTest {
     assertThat(events).noneMatch(NameEvent.Unregistered.class::isInstance);
   }
 
-  @Test
+  @ModeTest
   void the_names_of_a_lease_have_one_pid_that_refuses_calls_and_exits_with_the_lease() {
     assertThat(lease.register("other", ADDRESS)).isTrue();
     Pid pid = register().owner();
@@ -90,7 +102,7 @@ class VotersLeasesTest {
     assertThat(d.names().register("web", idle(d))).isInstanceOf(Registered.class);
   }
 
-  @Test
+  @ModeTest
   void stopping_its_pid_ends_a_lease() {
     d.system().exit(register().owner(), ExitReason.killed());
 
@@ -98,8 +110,7 @@ class VotersLeasesTest {
     assertThat(d.names().whereis("web")).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @ModeTest(cases = {"false", "true"})
   void a_lease_ends_when_a_process_takes_one_of_its_names(boolean isTransfer) {
     Pid from = register().owner();
     Pid to = idle(d);

@@ -1,5 +1,8 @@
-package io.roster.node.locks;
+package io.roster.junit;
 
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
+import static io.roster.junit.Owners.idle;
+import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,10 +11,10 @@ import com.google.common.collect.HashMultimap;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
-import io.roster.junit.internal.InMemoryNameStore;
-import io.roster.node.names.NamesCluster;
-import io.roster.node.names.NamesCluster.NamesNode;
-import io.roster.node.names.NamesOptions;
+import io.roster.node.RosterNode;
+import io.roster.node.locks.HeldLock;
+import io.roster.node.locks.LockResult;
+import io.roster.node.locks.Locks;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.WaitingLines;
@@ -28,28 +31,32 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-class LocksIT {
+/** The locks of processes and threads. */
+class LocksTest {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private final TestCluster cluster;
+  private final RosterNode a;
+  private final RosterNode b;
+  private final int systemProcesses;
+  private final Locks onA;
+  private final Locks onB;
 
-  private final InMemoryNameStore store = new InMemoryNameStore();
-  private final NamesCluster cluster = new NamesCluster(NamesOptions.DEFAULT, _ -> store);
-  private final NamesNode a = cluster.start("a");
-  private final NamesNode b = cluster.start("b");
-  private final int systemProcesses = a.system().processes().size();
-  private final Locks onA = new Locks(a.system(), a.names());
-  private final Locks onB = new Locks(b.system(), b.names());
+  LocksTest(Mode mode) {
+    cluster = mode.start(3);
+    a = cluster.node("a");
+    b = cluster.node("b");
+    systemProcesses = a.system().processes().size();
+    onA = a.locks();
+    onB = b.locks();
+  }
 
   @AfterEach
   void close() {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void holders_never_overlap_and_their_tokens_grow() throws Exception {
     var seen = new ConcurrentLinkedQueue<Long>();
     var attempts = new ArrayList<Callable<Boolean>>();
@@ -83,7 +90,7 @@ class LocksIT {
     await().atMost(TIMEOUT).until(() -> a.system().processes().size() == systemProcesses);
   }
 
-  @Test
+  @ModeTest
   void waiters_of_all_nodes_get_the_lock_in_the_order_of_their_arrival() {
     var name = new ProcessName(Claim.LOCK_PREFIX + "l");
     IntConsumer awaitLine =
@@ -122,8 +129,7 @@ class LocksIT {
     awaitLine.accept(0);
   }
 
-  @ParameterizedTest(name = "in a process: {0}")
-  @ValueSource(booleans = {false, true})
+  @ModeTest(cases = {"false", "true"})
   void a_caller_that_repeats_its_wait_keeps_its_place(boolean isProcess) {
     var name = new ProcessName(Claim.LOCK_PREFIX + "l");
     var line = LineHost.of(a.system()).table;
@@ -161,7 +167,7 @@ class LocksIT {
     }
   }
 
-  @Test
+  @ModeTest
   void an_action_that_throws_releases_the_lock() {
     var failure = new IOException("disk full");
     assertThatThrownBy(
@@ -177,7 +183,7 @@ class LocksIT {
     assertThat(onB.lock("l", TIMEOUT)).isInstanceOf(LockResult.Acquired.class);
   }
 
-  @Test
+  @ModeTest
   void a_thread_that_ends_releases_its_lock() throws Exception {
     var taken = new CompletableFuture<HeldLock>();
     Thread.startVirtualThread(() -> taken.complete(onA.tryLock("l").orElseThrow())).join();
@@ -185,19 +191,20 @@ class LocksIT {
     assertThat(onB.lock("l", TIMEOUT).orElseThrow().token()).isGreaterThan(taken.get().token());
   }
 
-  @Test
+  @ModeTest
   void a_waiter_gets_the_lock_of_a_node_that_crashes() {
     var _ = onA.tryLock("l").orElseThrow();
     await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
-    var waiting = CompletableFuture.supplyAsync(() -> onB.lock("l", TIMEOUT));
+    var waiting =
+        CompletableFuture.supplyAsync(() -> onB.lock("l", TIMEOUT), Thread::startVirtualThread);
 
-    cluster.crash(a);
+    cluster.kill("a");
 
     assertThat(waiting.join()).isInstanceOf(LockResult.Acquired.class);
   }
 
-  @Test
-  void after_a_split_the_holder_of_the_lower_token_gets_an_exit_signal() {
+  @ModeTest
+  void after_a_split_the_holder_of_the_lower_token_gets_an_exit_signal(Mode mode) {
     var taken = new CompletableFuture<HeldLock>();
     Pid first =
         a.system()
@@ -209,56 +216,59 @@ class LocksIT {
     var end = a.system().watchExit(first);
     assertThat(taken).succeedsWithin(TIMEOUT);
     await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
-    cluster.split(a);
+    cluster.split("a");
     var second = onB.lock("l", TIMEOUT).orElseThrow();
 
     cluster.heal();
 
-    assertThat(end.await(TIMEOUT)).containsInstanceOf(ExitReason.NameConflict.class);
+    assertThat(end.await(TIMEOUT))
+        .containsInstanceOf(
+            mode.hasVoters(GRANTS_IN_A_SPLIT)
+                ? ExitReason.QuorumLost.class
+                : ExitReason.NameConflict.class);
     assertThat(second.isHeld()).isTrue();
   }
 
-  @Test
-  void tokens_still_grow_after_the_store_is_lost() {
+  @ModeTest
+  void tokens_still_grow_after_the_store_or_the_log_is_lost() {
     long before = onA.tryLock("l").orElseThrow().token();
     long taken = System.currentTimeMillis();
     await().until(() -> System.currentTimeMillis() > taken);
 
-    try (var fresh = new NamesCluster(NamesOptions.DEFAULT, _ -> new InMemoryNameStore())) {
-      var node = fresh.start("c");
-      assertThat(new Locks(node.system(), node.names()).tryLock("l").orElseThrow().token())
-          .isGreaterThan(before);
+    cluster.restartAll();
+
+    assertThat(cluster.node().locks().tryLock("l").orElseThrow().token()).isGreaterThan(before);
+  }
+
+  @ModeTest
+  void an_attempt_that_times_out_leaks_no_process() {
+    try (var protocols = new BusyProtocols()) {
+      protocols.begin(a);
+
+      assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
+      assertThat(a.system().processes()).hasSize(systemProcesses);
     }
   }
 
-  @Test
-  void an_attempt_that_times_out_leaks_no_process() {
-    store.close();
-
-    assertThat(onA.lock("l", Duration.ofMillis(500))).isInstanceOf(LockResult.Unavailable.class);
-    assertThat(a.system().processes()).hasSize(systemProcesses);
-  }
-
-  @Test
+  @ModeTest
   void a_free_lock_is_not_busy_however_short_the_timeout() {
     assertThat(onA.lock("l", Duration.ofNanos(1))).isNotInstanceOf(LockResult.Busy.class);
   }
 
-  @Test
+  @ModeTest
   void a_holder_replaced_in_a_split_loses_the_lock_even_if_it_is_free() {
     var stale = onA.tryLock("l").orElseThrow();
     await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
-    cluster.split(a);
+    cluster.split("a");
     onB.lock("l", TIMEOUT).orElseThrow().close();
-    var _ = b.names().unregister(new ProcessName("barrier"), b.spawn());
+    var _ = b.names().unregister(new ProcessName("barrier"), idle(b));
 
     cluster.heal();
-    store.merge(new InMemoryNameStore());
 
     await().atMost(TIMEOUT).until(() -> !stale.isHeld());
   }
 
-  @Test
+  @ModeTest
   void a_release_waits_for_the_delayed_output_of_its_process() {
     var output = new LinkedBlockingQueue<Runnable>();
     var done = new CompletableFuture<Boolean>();

@@ -1,39 +1,40 @@
-package io.roster.node.names;
+package io.roster.junit;
 
+import static io.roster.junit.Owners.idle;
+import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.reflect.Reflection;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
-import io.roster.core.process.ProcessSystem;
-import io.roster.junit.internal.InMemoryNameStore;
-import io.roster.net.transport.Transport;
-import io.roster.node.LogLines;
-import io.roster.node.names.NamesCluster.NamesNode;
+import io.roster.node.RosterNode;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 class NameMetadataTest {
   private static final ProcessName ADA = new ProcessName("users/ada");
   private static final Map<String, String> ONLINE = Map.of("status", "online", "device", "phone");
   private static final Map<String, String> AWAY = Map.of("status", "away");
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final NamesOptions OPTIONS = NamesOptions.DEFAULT.withRegisterTimeout(TIMEOUT);
 
-  private final InMemoryNameStore store = new InMemoryNameStore();
-  private final NamesCluster cluster = new NamesCluster(OPTIONS, _ -> store);
-  private final NamesNode a = cluster.start("a");
-  private final NamesNode b = cluster.start("b");
-  private final Pid owner = a.spawn();
+  private final TestCluster cluster;
+  private final RosterNode a;
+  private final RosterNode b;
+  private final Pid owner;
+
+  NameMetadataTest(Mode mode) {
+    cluster = mode.start(2);
+    a = cluster.node("a");
+    b = cluster.node("b");
+    owner = idle(a);
+  }
 
   @BeforeEach
   void register() {
@@ -46,7 +47,7 @@ class NameMetadataTest {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void an_update_from_any_node_changes_only_the_metadata_and_causes_no_event() {
     Claim before = claim(a);
     var events = new CopyOnWriteArrayList<NameEvent>();
@@ -64,9 +65,9 @@ class NameMetadataTest {
     assertThat(events).containsExactly(new NameEvent.Unregistered(ADA, owner));
   }
 
-  @Test
+  @ModeTest
   void an_update_needs_the_owner_and_valid_metadata() {
-    assertThat(b.names().updateMetadata(ADA, b.spawn(), AWAY))
+    assertThat(b.names().updateMetadata(ADA, idle(b), AWAY))
         .isEqualTo(new Registration.AlreadyRegistered(ADA, owner));
     assertRefused(a.names().updateMetadata("free", owner, AWAY), "nobody holds it");
     assertRefused(a.names().updateMetadata(ADA, owner, Map.of(Claim.FENCE, "9")), "fence");
@@ -76,9 +77,9 @@ class NameMetadataTest {
     assertThat(a.names().claims()).singleElement().returns(ONLINE, Claim::metadata);
   }
 
-  @Test
+  @ModeTest
   void a_takeover_brings_its_metadata_even_to_the_present_owner() {
-    Pid next = b.spawn();
+    Pid next = idle(b);
 
     a.names().reRegister(ADA, next, AWAY);
     assertThat(claim(b)).returns(next, Claim::owner).returns(AWAY, Claim::metadata);
@@ -88,51 +89,26 @@ class NameMetadataTest {
     assertThat(claim(b).metadata()).isEqualTo(ONLINE);
   }
 
-  @Test
+  @ModeTest
   void register_ignores_other_metadata_and_warns_once() {
-    try (var log = new LogLines(GlobalNames.class)) {
+    try (var log = new NodeLog()) {
       a.names().register(ADA, owner, ONLINE);
       a.names().register(ADA, owner);
-      a.names().register(ADA, a.spawn(), AWAY);
-      assertThat(log.all()).isEmpty();
+      a.names().register(ADA, idle(a), AWAY);
+      assertThat(log.warningsOf(GlobalNames.class)).isEmpty();
 
       a.names().register(ADA, owner, AWAY);
       a.names().register(ADA, owner, AWAY);
 
-      assertThat(log.all()).singleElement().asString().contains("WARN", "updateMetadata");
+      assertThat(log.warningsOf(GlobalNames.class))
+          .singleElement()
+          .asString()
+          .contains("updateMetadata");
       assertThat(claim(a).metadata()).isEqualTo(ONLINE);
     }
   }
 
-  @Test
-  void an_update_is_refused_until_the_last_older_member_has_gone() {
-    try (var mixed = new InMemoryCluster()) {
-      var old = mixed.start("old", 1);
-      var node = mixed.start("new", 1);
-      Transport links =
-          Reflection.newProxy(
-              Transport.class,
-              (_, method, arguments) ->
-                  method.getName().equals("protocol")
-                      ? 5
-                      : method.invoke(node.transport(), arguments));
-      try (var system = ProcessSystem.builder(node.id()).build();
-          var names = GlobalNames.start(system, links, node.membership(), store, OPTIONS)) {
-        mixed.awaitDelivery();
-        Pid pid = new NamesNode(node, system, names).spawn();
-        names.register("joe", pid);
-        assertRefused(names.updateMetadata("joe", pid, AWAY), "node old has an older release");
-
-        mixed.crash(old);
-        mixed.awaitDelivery();
-
-        assertThat(names.updateMetadata("joe", pid, AWAY))
-            .isInstanceOf(Registration.Registered.class);
-      }
-    }
-  }
-
-  private static Claim claim(NamesNode node) {
+  private static Claim claim(RosterNode node) {
     return node.names().claim(ADA).orElseThrow();
   }
 

@@ -1,0 +1,87 @@
+package io.roster.junit;
+
+import static io.roster.junit.Scripted.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.naming.Registration;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.RosterNode;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.leases.internal.RegistryService;
+import io.roster.worker.RosterModule;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The three settings in which a {@link ModeTest} runs. Each starts clusters of its kind. */
+public enum Mode {
+  DEFAULT,
+
+  /** The first three nodes are voters from the start. */
+  VOTERS,
+
+  /** The same voters, on nodes that have run without the log and then moved their names into it. */
+  TURNED_ON;
+
+  /** For a test that expects another result with voters, for the reason in this row. */
+  public boolean hasVoters(
+      @SuppressWarnings("unused") Difference row) { // only documents the caller
+    return this != DEFAULT;
+  }
+
+  /** Options for a node whose clients may own any name, and whose registrations outlast a stall. */
+  public static NodeOptions options(String name) {
+    var options = NodeOptions.loopback(name).withClientOwns("*");
+    return options.withNames(options.names().withRegisterTimeout(TIMEOUT));
+  }
+
+  /** Starts nodes named a, b, c and so on. */
+  public TestCluster start(int nodes, RosterModule... modules) {
+    return start(nodes, "", modules);
+  }
+
+  public TestCluster start(int nodes, String store, RosterModule... modules) {
+    var all = TestCluster.optionsOf(nodes, false).stream().map(it -> options(it.name().value()));
+    return start(all.toList(), TestStore.of(store), modules);
+  }
+
+  public TestCluster start(List<NodeOptions> nodes, RosterModule... modules) {
+    return start(nodes, TestStore.of(nodes.getFirst()), modules);
+  }
+
+  private TestCluster start(List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
+    String[] voters = nodes.stream().limit(3).map(it -> it.name().value()).toArray(String[]::new);
+    Stream<NodeOptions> withVoters = nodes.stream().map(it -> it.withQuorum(voters));
+    return switch (this) {
+      case DEFAULT -> TestCluster.start(nodes, store, modules);
+      case VOTERS -> TestCluster.start(withVoters.toList(), store, modules);
+      case TURNED_ON ->
+          finishRollingRestart(
+              TestCluster.start(
+                  Stream.concat(withVoters, Stream.of(options("old"))).toList(), store, modules));
+    };
+  }
+
+  /** The last node without the option leaves, so all the others move to the log. */
+  private static TestCluster finishRollingRestart(TestCluster cluster) {
+    try {
+      RosterNode node = cluster.node();
+      Pid owner = node.system().spawn(self -> self.receive(Void.class));
+      assertThat(node.names().register("imported", owner))
+          .isInstanceOf(Registration.Registered.class);
+
+      cluster.leave("old");
+
+      // Only the log answers a consistent lookup.
+      assertThat(RegistryService.of(node.system()).directory().currentName("imported")).isPresent();
+      assertThat(node.names().unregister("imported", owner)).isTrue();
+      node.system().exit(owner, ExitReason.killed());
+      cluster.skip(Duration.ofSeconds(1));
+      return cluster;
+    } catch (RuntimeException | Error e) {
+      cluster.close();
+      throw e;
+    }
+  }
+}
