@@ -12,7 +12,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.worker.TopicSubscription;
 import java.lang.reflect.InvocationTargetException;
@@ -26,10 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Subscriptions with a callback, on nodes. */
@@ -56,9 +52,10 @@ class CallbackSubscriptionTest {
     }
   }
 
-  @Test
-  void a_callback_gets_the_publications_of_its_type_from_any_node_in_order() throws Exception {
-    try (var cluster = TestCluster.start(2)) {
+  @ModeTest
+  void a_callback_gets_the_publications_of_its_type_from_any_node_in_order(Mode mode)
+      throws Exception {
+    try (var cluster = mode.start(2)) {
       RosterNode here = cluster.nodes().getFirst();
       var _ = here.fleet().subscribe("news", int.class, heard::add);
 
@@ -73,9 +70,9 @@ class CallbackSubscriptionTest {
     }
   }
 
-  @Test
-  void callbacks_that_block_or_throw_do_not_disturb_another() throws Exception {
-    try (var cluster = TestCluster.start(1)) {
+  @ModeTest
+  void callbacks_that_block_or_throw_do_not_disturb_another(Mode mode) throws Exception {
+    try (var cluster = mode.start(1)) {
       RosterNode node = cluster.node();
       var _ = node.subscribe("news", Integer.class, _ -> awaitUninterruptibly(mayReturn));
       var _ =
@@ -94,15 +91,14 @@ class CallbackSubscriptionTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"0, 10000", "1048576, 16"})
-  void a_full_queue_drops_publications_with_a_rate_limited_warning(int bytes, int fit)
+  @ModeTest(cases = {"0, 10000", "1048576, 16"})
+  void a_full_queue_drops_publications_with_a_rate_limited_warning(int bytes, int fit, Mode mode)
       throws Exception {
     var log = (Logger) LoggerFactory.getLogger(TopicListeners.class);
     var lines = new ListAppender<ILoggingEvent>();
     lines.start();
     log.addAppender(lines);
-    try (var cluster = TestCluster.start(1)) {
+    try (var cluster = mode.start(1)) {
       RosterNode node = cluster.node();
       var _ = node.subscribe("news", String.class, this::hearAndBlock);
       publish(node, "first");
@@ -125,9 +121,9 @@ class CallbackSubscriptionTest {
         .hasSizeBetween(1, 10);
   }
 
-  @Test
-  void closing_discards_the_queue_of_a_blocked_callback() throws Exception {
-    try (var cluster = TestCluster.start(1)) {
+  @ModeTest
+  void closing_discards_the_queue_of_a_blocked_callback(Mode mode) throws Exception {
+    try (var cluster = mode.start(1)) {
       RosterNode node = cluster.node();
       var thread = new CompletableFuture<Thread>();
       var subscription =
@@ -152,9 +148,9 @@ class CallbackSubscriptionTest {
     }
   }
 
-  @Test
-  void a_callback_can_close_its_subscription() throws Exception {
-    try (var cluster = TestCluster.start(1)) {
+  @ModeTest
+  void a_callback_can_close_its_subscription(Mode mode) throws Exception {
+    try (var cluster = mode.start(1)) {
       var subscription = new CompletableFuture<TopicSubscription>();
       var thread = new CompletableFuture<Thread>();
       var opened =
@@ -177,14 +173,13 @@ class CallbackSubscriptionTest {
     }
   }
 
-  @Test
-  void a_publication_of_a_worker_waits_for_its_state() throws Exception {
+  @ModeTest
+  void a_publication_of_a_worker_waits_for_its_state(Mode mode) throws Exception {
     var holdsCommits = new AtomicBoolean();
     var commit = new Scripted.Gate();
     var database = gated(holdsCommits, commit);
     try (var cluster =
-        TestCluster.start(
-            List.of(NodeOptions.loopback("a")), () -> Optional.of(database), words.perId)) {
+        mode.start(List.of(Mode.options("a")), () -> Optional.of(database), words.perId)) {
       var worker = cluster.worker(words.perId, "x");
       words.write(worker, "first");
       var _ = cluster.node().subscribe("news", String.class, heard::add);
@@ -222,9 +217,9 @@ class CallbackSubscriptionTest {
             });
   }
 
-  @Test
-  void a_handler_that_throws_publishes_nothing() throws Exception {
-    try (var cluster = TestCluster.start(1, words.perId)) {
+  @ModeTest
+  void a_handler_that_throws_publishes_nothing(Mode mode) throws Exception {
+    try (var cluster = mode.start(1, words.perId)) {
       var worker = cluster.worker(words.perId, "x");
       var _ = cluster.node().subscribe("news", String.class, heard::add);
 
@@ -241,9 +236,9 @@ class CallbackSubscriptionTest {
     }
   }
 
-  @Test
-  void a_worker_is_told_how_to_subscribe_instead() {
-    try (var cluster = TestCluster.start(1, words.perId)) {
+  @ModeTest
+  void a_worker_is_told_how_to_subscribe_instead(Mode mode) {
+    try (var cluster = mode.start(1, words.perId)) {
       var result =
           words.call(
               cluster.worker(words.perId, "x"),
@@ -253,10 +248,10 @@ class CallbackSubscriptionTest {
     }
   }
 
-  @Test
-  void an_invalid_topic_and_a_stopped_node_are_refused() {
+  @ModeTest
+  void an_invalid_topic_and_a_stopped_node_are_refused(Mode mode) {
     RosterNode node;
-    try (var cluster = TestCluster.start(1)) {
+    try (var cluster = mode.start(1)) {
       node = cluster.node();
       assertThatIllegalArgumentException()
           .isThrownBy(() -> node.subscribe("", String.class, heard::add));

@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.READS_IN_A_SPLIT;
 import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /** Node b registers names faster than it sends them, and node a uses each at once. */
 class CallsByNameTest {
@@ -65,26 +65,33 @@ class CallsByNameTest {
     }
   }
 
-  private final TestCluster cluster =
-      TestCluster.start(TestCluster.optionsOf(3, true), it -> it.message("room", Message.class));
-  private final RosterNode a = cluster.node("a");
-  private final RosterNode b = cluster.node("b");
-  private final RosterClient client = cluster.client("a");
+  private final TestCluster cluster;
+  private final RosterNode a;
+  private final RosterNode b;
+  private final RosterClient client;
   private final BlockingQueue<Pid> started = new LinkedBlockingQueue<>();
 
-  private final List<Consumer<String>> calls =
-      List.of(
-          name -> assertReply(a.names().ref(name).call(Count::new, TIMEOUT), 0),
-          name -> assertReply(http(name).call(Count::new, TIMEOUT), 0),
-          this::askInOrder,
-          this::callInOrderFromClient);
+  private final List<Consumer<String>> calls;
+
+  CallsByNameTest(Mode mode) {
+    cluster = mode.start(3, it -> it.message("room", Message.class));
+    a = cluster.node("a");
+    b = cluster.node("b");
+    client = cluster.client("a");
+    calls =
+        List.of(
+            name -> assertReply(a.names().ref(name).call(Count::new, TIMEOUT), 0),
+            name -> assertReply(http(name).call(Count::new, TIMEOUT), 0),
+            this::askInOrder,
+            this::callInOrderFromClient);
+  }
 
   @AfterEach
   void close() {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void a_call_reaches_a_name_whose_registration_has_returned() throws Exception {
     for (int i = 0; i < NAMES; i++) {
       open("room" + i);
@@ -92,7 +99,7 @@ class CallsByNameTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_call_reaches_an_owner_that_its_supervisor_has_restarted() throws Exception {
     for (int i = 0; i < NAMES; i++) {
       Pid first = open("room" + i);
@@ -103,7 +110,7 @@ class CallsByNameTest {
     }
   }
 
-  @Test
+  @ModeTest
   void casts_and_lookups_from_outside_find_a_new_name() throws Exception {
     var directory = RegistryService.of(a.system()).directory();
     for (int i = 0; i < NAMES; i++) {
@@ -120,7 +127,7 @@ class CallsByNameTest {
     }
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = READS_IN_A_SPLIT)
   void a_cut_off_node_confirms_no_miss_even_while_it_holds_the_quorum() {
     assertMisses(CallFailure.NoSuchName.class);
 
@@ -131,13 +138,13 @@ class CallsByNameTest {
     assertMisses(CallFailure.NotSent.class);
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = READS_IN_A_SPLIT)
   void a_node_without_the_quorum_confirms_no_miss() {
     cluster.split("a");
     assertFailure(http("nobody").call(Count::new, TIMEOUT), CallFailure.NotSent.class);
   }
 
-  @Test
+  @ModeTest
   void a_node_confirms_misses_again_when_a_heal_has_returned() {
     cluster.split("a");
     cluster.heal();
@@ -145,7 +152,7 @@ class CallsByNameTest {
   }
 
   /** Its exit reason is {@code NoProcess}, for which a call would go on to the next owner. */
-  @Test
+  @ModeTest
   void a_call_counts_as_run_if_its_handler_links_to_an_exited_process() throws Exception {
     Pid exited = b.system().spawn(_ -> {});
     b.system().awaitExit(exited, TIMEOUT);

@@ -1,5 +1,7 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
+import static io.roster.junit.Difference.LEASES_IN_A_SPLIT;
 import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -33,7 +35,6 @@ import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
-import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.LeasedNames;
 import java.time.Duration;
@@ -49,29 +50,23 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of leases, which the Java client and the HTTP port share. */
 class ClientLeasesTest {
   private static final long TTL = Duration.ofMinutes(10).toMillis();
   private static final Map<String, String> ADDRESS = Map.of("address", "10.0.0.1:80");
 
-  private TestCluster cluster = start();
+  private final Mode mode;
+  private TestCluster cluster;
 
-  private void restartWithQuorum(String... voters) {
+  ClientLeasesTest(Mode mode) {
+    this.mode = mode;
+    cluster = mode.start(3);
+  }
+
+  private void restart(UnaryOperator<NodeOptions> change) {
     cluster.close();
-    cluster = start(voters);
-  }
-
-  private static TestCluster start(String... voters) {
-    return start(options -> options.withQuorum(voters));
-  }
-
-  private static TestCluster start(UnaryOperator<NodeOptions> change) {
-    return TestCluster.start(
-        Stream.of("a", "b", "c").map(name -> change.apply(NodeOptions.loopback(name))).toList());
+    cluster = mode.start(Stream.of("a", "b", "c").map(Mode::options).map(change).toList());
   }
 
   @AfterEach
@@ -79,17 +74,17 @@ class ClientLeasesTest {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void a_lease_lasts_while_any_node_renews_it() {
-    String lease = open("a");
+    String lease = ((Opened) result(on("a").open(120_000))).lease();
     assertThat(ask("b", name(lease, "svc"))).isInstanceOf(Granted.class);
     for (String node : List.of("a", "b", "c")) {
-      cluster.advance(Duration.ofMinutes(6));
+      cluster.advance(Duration.ofSeconds(65));
       assertThat(ask(node, new Renew(lease))).isEqualTo(new Done());
     }
     assertThat(on("c").directory().name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
 
-    cluster.advance(Duration.ofMinutes(10));
+    cluster.advance(Duration.ofMinutes(2));
 
     assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "not renewed");
     await()
@@ -97,7 +92,7 @@ class ClientLeasesTest {
         .until(() -> on("c").directory().name("svc").isEmpty() && budget("a").usedBytes() == 0);
   }
 
-  @Test
+  @ModeTest
   void a_lease_outlasts_the_stop_of_its_former_node_that_has_followed_its_move() {
     var opened = (Opened) result(on("b").open(TTL));
     assertThat(ask("b", name(opened.lease(), "svc"))).isInstanceOf(Granted.class);
@@ -108,7 +103,7 @@ class ClientLeasesTest {
     awaitNextProcess(opened);
   }
 
-  @Test
+  @ModeTest
   void a_lease_keeps_its_names_if_their_release_is_known_long_before_the_exit_of_its_process() {
     var opened = (Opened) result(on("b").open(TTL));
     assertThat(ask("b", name(opened.lease(), "svc"))).isInstanceOf(Granted.class);
@@ -135,16 +130,15 @@ class ClientLeasesTest {
             });
   }
 
-  @Test
+  @ModeTest
   void a_time_to_live_above_the_longest_lease_is_refused() {
-    cluster.close();
-    cluster = start(options -> options.withLongestLease(Duration.ofMillis(TTL)));
+    restart(options -> options.withLongestLease(Duration.ofMillis(TTL)));
 
     assertThat(result(on("a").open(TTL))).isInstanceOf(Opened.class);
     assertFailed(result(on("a").open(TTL + 1)), Problem.INVALID, "longest-lease");
   }
 
-  @Test
+  @ModeTest
   void a_lock_excludes_leases_and_nodes_and_its_token_grows() {
     String first = open("a");
     String second = open("b");
@@ -165,18 +159,12 @@ class ClientLeasesTest {
     assertThat(token(result(wait))).isGreaterThan(token);
   }
 
-  @Test
+  @ModeTest
   void names_locks_and_waits_survive_the_leave_of_their_node() {
-    moveTwice();
-  }
-
-  @Test
-  void a_lease_moves_under_a_quorum() {
-    restartWithQuorum("c");
-    moveTwice();
-  }
-
-  private void moveTwice() {
+    // With voters, c must be the only one, because the others leave.
+    cluster.close();
+    cluster =
+        mode.startWithVoters(List.of("c"), Stream.of("a", "b", "c").map(Mode::options).toList());
     String holder = open("a");
     String waiter = open("a");
     long token = token(ask("a", lock(holder, 0)));
@@ -201,12 +189,10 @@ class ClientLeasesTest {
     assertThat(token(ask("c", lock(waiter, 60_000)))).isGreaterThan(token);
   }
 
-  @Test
+  @ModeTest
   void a_full_lease_moves_even_without_room_and_keeps_its_deadline() {
-    // Both limits run in real time, and must cover the transfer of all names.
-    var names = NamesOptions.DEFAULT.withRegisterTimeout(TIMEOUT);
-    cluster.close();
-    cluster = start(options -> options.withNames(names).withDrainTimeout(TIMEOUT.multipliedBy(2)));
+    // The limit runs in real time, and must cover the transfer of all names.
+    restart(options -> options.withDrainTimeout(TIMEOUT.multipliedBy(2)));
     String lease = open("a");
     for (int batch = 0; batch < 10_000; batch += 200) {
       IntStream.range(batch, batch + 200)
@@ -227,12 +213,8 @@ class ClientLeasesTest {
     assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "not renewed");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void an_operator_sees_the_holder_after_a_failover_and_ends_its_lease(boolean hasQuorum) {
-    if (hasQuorum) {
-      restartWithQuorum("a", "b", "c");
-    }
+  @ModeTest
+  void an_operator_sees_the_holder_after_a_failover_and_ends_its_lease() {
     String lease = ((Opened) result(on("a").open(new Open(TTL, "billing"), "jobs", "::1"))).lease();
     long token = token(ask("a", lock(lease, 0)));
     var key = LeaseKey.of(lease);
@@ -260,7 +242,7 @@ class ClientLeasesTest {
     assertThat(on("b").leases().hosted()).isZero();
   }
 
-  @Test
+  @ModeTest
   void a_lease_outlives_its_node_and_its_adopter() {
     cluster.addNode("d");
     String lease = open("a");
@@ -272,6 +254,7 @@ class ClientLeasesTest {
     cluster.kill("a");
     assertThat(cluster.node("c").locks().tryLock("leader")).isInstanceOf(LockResult.Busy.class);
     assertThat(ask("b", new Renew(lease))).isEqualTo(new Done());
+    cluster.addNode("a"); // keeps a majority of the voters
     cluster.kill("b");
 
     assertThat(token(ask("d", lock(lease, 0)))).isEqualTo(token);
@@ -280,12 +263,8 @@ class ClientLeasesTest {
     assertThat(events).isNotEmpty().noneMatch(NameEvent.Unregistered.class::isInstance);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_dead_holder_loses_its_lock_a_time_to_live_after_the_crash_of_its_node(boolean hasQuorum) {
-    if (hasQuorum) {
-      restartWithQuorum("a", "b", "c");
-    }
+  @ModeTest
+  void a_dead_holder_loses_its_lock_a_time_to_live_after_the_crash_of_its_node() {
     String lease = ((Opened) result(on("a").open(60_000))).lease();
     long token = token(ask("b", lock(lease, 0)));
     String standby = open("b");
@@ -298,12 +277,8 @@ class ClientLeasesTest {
     assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "ended");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_lease_that_was_closed_during_a_pause_of_its_node_stays_closed(boolean hasQuorum) {
-    if (hasQuorum) {
-      restartWithQuorum("a", "b", "c");
-    }
+  @ModeTest
+  void a_lease_that_was_closed_during_a_pause_of_its_node_stays_closed() {
     String first = open("a");
     long token = token(ask("a", name(first, "svc")));
     cluster.pause("a");
@@ -318,7 +293,7 @@ class ClientLeasesTest {
     assertThat(cluster.nodeOf("svc")).isEqualTo("b");
   }
 
-  @Test
+  @ModeTest(onlyWithoutVoters = LEASES_IN_A_SPLIT)
   void both_sides_of_a_split_serve_a_lease_and_the_heal_merges_their_changes() {
     String lease = open("a");
     token(ask("a", name(lease, "released")));
@@ -339,7 +314,7 @@ class ClientLeasesTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_release_through_another_node_ends_the_waits_of_its_lease() {
     String holder = open("a");
     String waiter = open("b");
@@ -354,7 +329,7 @@ class ClientLeasesTest {
     token(ask("a", lock(open("a"), 60_000)));
   }
 
-  @Test
+  @ModeTest
   void the_token_of_a_name_grows_across_a_restart_of_all_nodes() {
     long token = token(ask("a", name(open("a"), "svc")));
 
@@ -363,7 +338,7 @@ class ClientLeasesTest {
     assertThat(token(ask("a", name(open("a"), "svc")))).isGreaterThan(token);
   }
 
-  @Test
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
   void the_loser_of_a_conflict_ends() {
     List<String> leases = List.of(open("a"), open("b"));
     cluster.split("a");
@@ -378,9 +353,8 @@ class ClientLeasesTest {
             reply -> assertFailed(reply, Problem.ENDED, "lost svc"));
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = LEASES_IN_A_SPLIT)
   void a_minority_judges_no_lease_and_the_majority_continues_them() {
-    restartWithQuorum("a", "b", "c");
     String inside = open("b");
     String outside = open("a");
     long token = token(ask("a", lock(outside, 0)));
@@ -396,7 +370,7 @@ class ClientLeasesTest {
     assertThat(token(ask("a", lock(outside, 0)))).isEqualTo(token);
   }
 
-  @Test
+  @ModeTest
   void a_lease_ends_when_a_node_takes_one_of_its_names() {
     String lease = open("a");
     ask("a", name(lease, "svc"));
@@ -407,7 +381,7 @@ class ClientLeasesTest {
     assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "lost svc");
   }
 
-  @Test
+  @ModeTest
   void a_delayed_copy_cannot_undo_a_later_request() {
     String lease = open("a");
     token(ask("a", new Acquire(lease, "svc", false, ADDRESS, 0, 1)));
@@ -417,7 +391,7 @@ class ClientLeasesTest {
     assertThat(on("b").directory().name("svc")).isPresent();
   }
 
-  @Test
+  @ModeTest
   void overlapping_changes_of_one_name_leave_nothing_behind() {
     String lease = open("a");
     long before = budget("a").usedBytes();
@@ -434,7 +408,7 @@ class ClientLeasesTest {
     await().atMost(TIMEOUT).until(() -> budget("a").usedBytes() <= before);
   }
 
-  @Test
+  @ModeTest
   void a_node_without_room_still_renews_and_releases() {
     NameBudget.of(cluster.node("a").system()).setOwnLimit(50_000);
     String lease = open("a");
@@ -454,7 +428,7 @@ class ClientLeasesTest {
         .orElseThrow();
   }
 
-  @Test
+  @ModeTest
   void bad_input_is_refused_and_the_lease_lives_on() {
     String lease = open("a");
     ask("a", name(lease, "svc"));
@@ -486,7 +460,7 @@ class ClientLeasesTest {
     assertThat(ask("b", new Renew(lease))).isEqualTo(new Done());
   }
 
-  @Test
+  @ModeTest
   void other_metadata_is_one_change_for_a_watch_and_keeps_the_token() throws Exception {
     String lease = open("a");
     long token = token(ask("a", name(lease, "svc")));
@@ -507,7 +481,7 @@ class ClientLeasesTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_watch_has_a_snapshot_and_then_the_latest_states() throws Exception {
     String lease = open("a");
     Stream.of("s/1", "s/2", "s/hidden", "other").forEach(it -> ask("a", name(lease, it)));
@@ -529,7 +503,7 @@ class ClientLeasesTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_watch_that_is_not_read_ends_and_frees_its_memory() throws Exception {
     budget("b").setLimit(30_000);
     String lease = open("a");
@@ -541,7 +515,7 @@ class ClientLeasesTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_connection_has_a_limit_of_watches_and_loses_those_that_it_does_not_poll()
       throws Exception {
     var session =
@@ -560,7 +534,7 @@ class ClientLeasesTest {
     await().atMost(TIMEOUT).until(() -> budget("a").usedBytes() == 0);
   }
 
-  @Test
+  @ModeTest
   void a_client_that_is_silent_in_its_turn_is_skipped() throws Exception {
     String holder = open("a");
     assertThat(ask("a", lock(holder, 0))).isInstanceOf(Granted.class);

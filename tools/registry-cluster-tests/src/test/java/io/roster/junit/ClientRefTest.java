@@ -11,19 +11,32 @@ import io.roster.junit.Hello.Greet;
 import io.roster.net.client.ClientRef;
 import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AutoClose;
 
-@RosterCluster(nodes = 2, modules = Hello.class)
 class ClientRefTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+  @AutoClose private final TestCluster cluster;
+
+  ClientRefTest(Mode mode) {
+    cluster = startGreeters(mode, 2);
+  }
+
+  /**
+   * Starts the module afterwards, because its registration would wait in real time for a leader.
+   */
+  static TestCluster startGreeters(Mode mode, int nodes) {
+    TestCluster cluster = mode.start(nodes, context -> context.message("greet", Greet.class));
+    cluster.nodes().forEach(new Hello()::start);
+    return cluster;
+  }
 
   static String greet(ClientRef<Greet> greeter) {
     return greeter.<String>call(reply -> new Greet("Ada", reply), PATIENCE).orElseThrow();
   }
 
-  @Test
-  void a_global_name_follows_its_owner_and_a_local_name_stays_on_its_node(TestCluster cluster) {
+  @ModeTest
+  void a_global_name_follows_its_owner_and_a_local_name_stays_on_its_node() {
     var client = cluster.client();
     ClientRef<Greet> anywhere = client.ref("greeter");
     assertThat(greet(anywhere)).endsWith("from a");
@@ -38,8 +51,8 @@ class ClientRefTest {
     assertThat(anywhere).isEqualTo(client.ref("greeter")).isNotEqualTo(client.ref("greeter", "b"));
   }
 
-  @Test
-  void casts_arrive_in_order(TestCluster cluster) {
+  @ModeTest
+  void casts_arrive_in_order() {
     var received = new CopyOnWriteArrayList<String>();
     var b = cluster.node("b");
     var log =
@@ -61,8 +74,8 @@ class ClientRefTest {
     assertThat(received).containsExactly("one", "two");
   }
 
-  @Test
-  void a_failure_is_returned_with_a_timeout_and_thrown_without(TestCluster cluster) {
+  @ModeTest
+  void a_failure_is_returned_with_a_timeout_and_thrown_without() {
     ClientRef<Object> nobody = cluster.client().ref("nobody");
     var missing = CallResult.failed(new CallFailure.NoSuchName(new ProcessName("nobody")));
 
@@ -73,8 +86,8 @@ class ClientRefTest {
     assertThatThrownBy(() -> nobody.cast("hello")).isInstanceOf(CallException.class);
   }
 
-  @Test
-  void an_invalid_name_or_node_is_refused_at_once(TestCluster cluster) {
+  @ModeTest
+  void an_invalid_name_or_node_is_refused_at_once() {
     var client = cluster.client();
 
     assertThatThrownBy(() -> client.ref("")).isInstanceOf(IllegalArgumentException.class);

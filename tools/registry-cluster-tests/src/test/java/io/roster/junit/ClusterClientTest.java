@@ -1,6 +1,7 @@
 package io.roster.junit;
 
 import static io.roster.junit.ClientRefTest.greet;
+import static io.roster.junit.Difference.LEASES_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A client of a test cluster. */
 @RosterCluster(nodes = 3, modules = Hello.class)
@@ -30,11 +29,19 @@ class ClusterClientTest {
     return client.node().orElseThrow().name().value();
   }
 
-  @ParameterizedTest
-  @CsvSource({"kill,false", "pause,false", "leave,false", "kill,true", "split,true"})
-  void a_client_moves_with_its_lease_watch_and_subscription(String fault, boolean hasQuorum)
+  @ModeTest(cases = {"kill", "pause", "leave"})
+  void a_client_moves_with_its_lease_watch_and_subscription(String fault, Mode mode)
       throws InterruptedException {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, hasQuorum), new Hello())) {
+    moveClient(fault, mode);
+  }
+
+  @ModeTest(onlyWithVoters = LEASES_IN_A_SPLIT)
+  void a_client_moves_to_the_majority(Mode mode) throws InterruptedException {
+    moveClient("split", mode);
+  }
+
+  private static void moveClient(String fault, Mode mode) throws InterruptedException {
+    try (var cluster = ClientRefTest.startGreeters(mode, 3)) {
       var client = cluster.client("b");
       assertThat(nodeOf(client)).isEqualTo("b");
       var lease = client.lease(TTL);
@@ -100,17 +107,19 @@ class ClusterClientTest {
     assertThat(greet(client.ref("greeter"))).endsWith("from d");
   }
 
-  @Test
-  void a_lease_outlasts_a_jump_of_the_clock_and_ends_with_its_client(TestCluster cluster) {
-    var client = cluster.client();
-    assertThat(client.lease(TTL).register("web/1", Map.of())).isTrue();
+  @ModeTest
+  void a_lease_outlasts_a_jump_of_the_clock_and_ends_with_its_client(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      var client = cluster.client();
+      assertThat(client.lease(TTL).register("web/1", Map.of())).isTrue();
 
-    cluster.advance(TTL.multipliedBy(6));
-    assertThat(cluster.node("c").names().whereis("web/1")).isPresent();
+      cluster.advance(TTL.multipliedBy(6));
+      assertThat(cluster.node("c").names().whereis("web/1")).isPresent();
 
-    client.close();
-    cluster.settle();
-    assertThat(cluster.node("c").names().whereis("web/1")).isEmpty();
+      client.close();
+      cluster.settle();
+      assertThat(cluster.node("c").names().whereis("web/1")).isEmpty();
+    }
   }
 
   @Test
@@ -131,9 +140,9 @@ class ClusterClientTest {
     }
   }
 
-  @Test
-  void the_options_of_a_test_limit_what_clients_own() {
-    try (var cluster = TestCluster.start(List.of(NodeOptions.loopback("a")))) {
+  @ModeTest
+  void the_options_of_a_test_limit_what_clients_own(Mode mode) {
+    try (var cluster = mode.start(List.of(NodeOptions.loopback("a")))) {
       assertThatThrownBy(() -> cluster.client().lease(TTL)).hasMessageContaining("may not own");
     }
   }

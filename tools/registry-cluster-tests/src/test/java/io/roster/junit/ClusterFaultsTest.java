@@ -4,6 +4,7 @@ import static io.roster.junit.Baskets.add;
 import static io.roster.junit.Baskets.items;
 import static io.roster.junit.Baskets.owner;
 import static io.roster.junit.Baskets.spawnIdle;
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -144,23 +145,25 @@ class ClusterFaultsTest {
     assertThat(terminated).containsExactly("b");
   }
 
-  @Test
-  void a_monitor_fires_after_the_names_of_the_killed_node_are_free(TestCluster cluster) {
-    var a = cluster.node("a");
-    Pid far = spawnIdle(cluster.node("b"));
-    cluster.node("b").names().register("far", far);
-    var seen = new CopyOnWriteArrayList<Object>();
-    a.system()
-        .spawn(
-            self -> {
-              self.monitor(far);
-              seen.add(self.receive(Signal.Down.class).reason());
-              seen.add(owner(a, "far").isPresent());
-            });
+  @ModeTest
+  void a_monitor_fires_after_the_names_of_the_killed_node_are_free(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      var a = cluster.node("a");
+      Pid far = spawnIdle(cluster.node("b"));
+      cluster.node("b").names().register("far", far);
+      var seen = new CopyOnWriteArrayList<Object>();
+      a.system()
+          .spawn(
+              self -> {
+                self.monitor(far);
+                seen.add(self.receive(Signal.Down.class).reason());
+                seen.add(owner(a, "far").isPresent());
+              });
 
-    cluster.kill("b");
+      cluster.kill("b");
 
-    assertThat(seen).containsExactly(new ExitReason.NoConnection(far.nodeName()), false);
+      assertThat(seen).containsExactly(new ExitReason.NoConnection(far.nodeName()), false);
+    }
   }
 
   @Test
@@ -216,33 +219,35 @@ class ClusterFaultsTest {
     }
   }
 
-  @Test
-  void names_groups_and_locks_are_per_side_until_the_heal(TestCluster cluster) {
-    var a = cluster.node("a");
-    var c = cluster.node("c");
-    Pid onA = spawnIdle(a);
-    Pid onC = spawnIdle(c);
-    Pid memberOnC = spawnIdle(c);
-    c.groups().join("all", memberOnC);
-    var first = a.locks().tryLock("door").orElseThrow();
-    assertThat(c.locks().tryLock("door")).isInstanceOf(LockResult.Busy.class);
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
+  void names_groups_and_locks_are_per_side_until_the_heal(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      var a = cluster.node("a");
+      var c = cluster.node("c");
+      Pid onA = spawnIdle(a);
+      Pid onC = spawnIdle(c);
+      Pid memberOnC = spawnIdle(c);
+      c.groups().join("all", memberOnC);
+      var first = a.locks().tryLock("door").orElseThrow();
+      assertThat(c.locks().tryLock("door")).isInstanceOf(LockResult.Busy.class);
 
-    cluster.split("c");
-    assertThat(a.groups().members("all")).isEmpty();
-    var second = c.locks().tryLock("door").orElseThrow();
-    a.names().register("leader", onA);
-    c.names().register("leader", onC);
-    assertThat(owner(a, "leader")).contains(onA);
-    assertThat(owner(c, "leader")).contains(onC);
+      cluster.split("c");
+      assertThat(a.groups().members("all")).isEmpty();
+      var second = c.locks().tryLock("door").orElseThrow();
+      a.names().register("leader", onA);
+      c.names().register("leader", onC);
+      assertThat(owner(a, "leader")).contains(onA);
+      assertThat(owner(c, "leader")).contains(onC);
 
-    cluster.heal();
-    assertThat(a.groups().members("all")).containsExactly(memberOnC);
-    assertThat(List.of(first.isHeld(), second.isHeld())).containsExactlyInAnyOrder(true, false);
-    Pid winner = owner(a, "leader").orElseThrow();
-    assertThat(cluster.nodes())
-        .allMatch(node -> owner(node, "leader").orElseThrow().equals(winner));
-    assertThat(a.system().isAlive(onA)).isEqualTo(winner.equals(onA));
-    assertThat(c.system().isAlive(onC)).isEqualTo(winner.equals(onC));
+      cluster.heal();
+      assertThat(a.groups().members("all")).containsExactly(memberOnC);
+      assertThat(List.of(first.isHeld(), second.isHeld())).containsExactlyInAnyOrder(true, false);
+      Pid winner = owner(a, "leader").orElseThrow();
+      assertThat(cluster.nodes())
+          .allMatch(node -> owner(node, "leader").orElseThrow().equals(winner));
+      assertThat(a.system().isAlive(onA)).isEqualTo(winner.equals(onA));
+      assertThat(c.system().isAlive(onC)).isEqualTo(winner.equals(onC));
+    }
   }
 
   @Test

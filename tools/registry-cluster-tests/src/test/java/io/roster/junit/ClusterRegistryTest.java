@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
@@ -45,14 +44,21 @@ import org.slf4j.LoggerFactory;
 class ClusterRegistryTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(2);
+  @AutoClose private final TestCluster cluster;
 
-  private final RosterNode a = cluster.node("a");
-  private final RosterNode b = cluster.node("b");
-  private final ClusterRegistry registry = a;
+  private final RosterNode a;
+  private final RosterNode b;
+  private final ClusterRegistry registry;
   private final BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
 
-  @Test
+  ClusterRegistryTest(Mode mode) {
+    cluster = mode.start(3);
+    a = cluster.node("a");
+    b = cluster.node("b");
+    registry = a;
+  }
+
+  @ModeTest
   void an_announcement_returns_after_a_loss_with_its_latest_metadata() throws Exception {
     // @start region=announce
     Announcement billing = registry.announce("services/billing/1", Map.of("address", "web-7:80"));
@@ -74,7 +80,7 @@ class ClusterRegistryTest {
     assertThat(b.names("").getFirst().metadata()).isEqualTo(Map.of("host", "other"));
   }
 
-  @Test
+  @ModeTest
   void an_announcement_waits_for_its_predecessor() throws Exception {
     var first = a.announce("x", Map.of());
     assertThat(first.awaitRegistered(WAIT)).isTrue();
@@ -88,7 +94,8 @@ class ClusterRegistryTest {
     assertThat(b.names("x").getFirst().metadata()).containsKey("version");
   }
 
-  @Test
+  @ModeTest
+  @Tag("slow") // the warning comes after seconds of real time
   void an_announcement_warns_if_another_owner_keeps_its_name() {
     var log = (Logger) LoggerFactory.getLogger(Announcement.class);
     var lines = new ListAppender<ILoggingEvent>();
@@ -108,7 +115,7 @@ class ClusterRegistryTest {
         .containsExactly("announcement x keeps waiting: the name has another owner");
   }
 
-  @Test
+  @ModeTest
   void the_next_candidate_leads_with_a_higher_token_and_others_see_it() throws Exception {
     // @start region=elect
     Election election =
@@ -127,7 +134,7 @@ class ClusterRegistryTest {
     assertThat(tokens.take()).isGreaterThan(first);
   }
 
-  @Test
+  @ModeTest
   @Tag("slow") // a stall of a second would skip a candidate
   void candidates_lead_in_the_order_of_their_arrival_without_one_that_has_closed()
       throws Exception {
@@ -151,7 +158,7 @@ class ClusterRegistryTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_leader_that_throws_gets_a_new_term_and_can_close_its_own_election() throws Exception {
     var election = new CompletableFuture<Election>();
     election.complete(
@@ -171,7 +178,7 @@ class ClusterRegistryTest {
     assertThat(tokens.take()).isLessThan(tokens.take());
   }
 
-  @Test
+  @ModeTest
   void a_leaving_node_releases_announcements_and_elections_but_lets_other_locks_expire()
       throws Exception {
     assertThat(a.announce("x", Map.of()).awaitRegistered(WAIT)).isTrue();
@@ -188,7 +195,7 @@ class ClusterRegistryTest {
     assertThatIllegalStateException().isThrownBy(() -> a.announce("y", Map.of()));
   }
 
-  @Test
+  @ModeTest
   void a_leader_outlasts_a_jump_of_the_test_clock_but_not_its_node() throws Exception {
     Election first = a.elect("leader", Map.of(), this::sendInvoices);
     tokens.take();
@@ -204,7 +211,7 @@ class ClusterRegistryTest {
     until(second::isLeader);
   }
 
-  @Test
+  @ModeTest
   void a_copy_follows_its_prefix_even_while_its_listener_blocks() throws Exception {
     // @start region=follow
     LiveNames billing = registry.follow("services/billing/");
@@ -227,7 +234,7 @@ class ClusterRegistryTest {
     assertThat(all.isCurrent()).isFalse();
   }
 
-  @Test
+  @ModeTest
   void bad_input_is_refused_at_once_and_the_limits_are_those_of_the_nodes() throws Exception {
     List<ThrowingCallable> uses =
         List.of(

@@ -2,6 +2,8 @@ package io.roster.junit;
 
 import static io.roster.core.supervisor.ChildInfo.Status.DOWN;
 import static io.roster.core.supervisor.ChildInfo.Status.RUNNING;
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
+import static io.roster.junit.Difference.MOST_NODES_FAIL;
 import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,10 +29,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Supervised children meet leaves, conflicts, lost quorums and takeovers. */
 @Timeout(180)
@@ -38,9 +37,9 @@ class ClusterSupervisionTest {
 
   private final Queue<String> starts = new ConcurrentLinkedQueue<>();
 
-  @Test
-  void a_leave_restarts_linked_children_only_on_other_nodes() {
-    try (var cluster = TestCluster.start(2)) {
+  @ModeTest
+  void a_leave_restarts_linked_children_only_on_other_nodes(Mode mode) {
+    try (var cluster = mode.start(3)) {
       RosterNode a = cluster.node("a");
       RosterNode b = cluster.node("b");
       var staying = supervise(a, child("staying").named(a.names().via("gateway")).standingBy());
@@ -56,9 +55,9 @@ class ClusterSupervisionTest {
     }
   }
 
-  @Test
-  void a_heal_keeps_the_losers_down_and_restarts_the_children_linked_to_them() {
-    try (var cluster = TestCluster.start(2)) {
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
+  void a_heal_keeps_the_losers_down_and_restarts_the_children_linked_to_them(Mode mode) {
+    try (var cluster = mode.start(2)) {
       cluster.split("b");
       var owners = cluster.nodes().stream().map(it -> supervise(it, child("owner"))).toList();
       var linked = cluster.nodes().stream().map(it -> supervise(it, child("linked"))).toList();
@@ -80,9 +79,9 @@ class ClusterSupervisionTest {
     }
   }
 
-  @Test
-  void a_lost_quorum_restarts_linked_children_only_in_the_majority() {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
+  void a_lost_quorum_restarts_linked_children_only_in_the_majority(Mode mode) {
+    try (var cluster = mode.start(3)) {
       RosterNode a = cluster.node("a");
       RosterNode c = cluster.node("c");
       var majority = supervise(a, child("majority"));
@@ -104,10 +103,11 @@ class ClusterSupervisionTest {
     }
   }
 
-  @ParameterizedTest(name = "nested: {0}")
-  @ValueSource(booleans = {false, true})
-  void a_restart_that_needs_a_name_waits_for_the_quorum(boolean isNested) {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+  @ModeTest(
+      onlyWithVoters = GRANTS_IN_A_SPLIT,
+      cases = {"false", "true"})
+  void a_restart_that_needs_a_name_waits_for_the_quorum(boolean isNested, Mode mode) {
+    try (var cluster = mode.start(3)) {
       RosterNode c = cluster.node("c");
       ChildSpec named = child("named").named(c.names().via("named"));
       ChildSpec second =
@@ -126,9 +126,9 @@ class ClusterSupervisionTest {
     }
   }
 
-  @Test
-  void a_restart_that_needs_a_lock_waits_for_the_quorum() {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
+  void a_restart_that_needs_a_lock_waits_for_the_quorum(Mode mode) {
+    try (var cluster = mode.start(3)) {
       RosterNode c = cluster.node("c");
       ChildSpec locking = ChildSpec.worker("locking", () -> new Locking(c));
       SupervisorRef group = c.system().start(Supervisor.oneForAll(child("plain"), locking));
@@ -143,9 +143,10 @@ class ClusterSupervisionTest {
     }
   }
 
-  @Test
-  void a_restart_waits_while_the_voters_cannot_decide() {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+  @ModeTest(onlyWithVoters = MOST_NODES_FAIL)
+  void a_restart_waits_while_the_voters_cannot_decide(Mode mode) {
+    // The registration must time out, so these nodes have the shipped options.
+    try (var cluster = mode.start(TestCluster.optionsOf(3, false))) {
       RosterNode c = cluster.node("c");
       ChildSpec named = child("named").named(c.names().via("named"));
       SupervisorRef group = c.system().start(Supervisor.oneForAll(child("plain"), named));
@@ -174,9 +175,9 @@ class ClusterSupervisionTest {
     }
   }
 
-  @Test
-  void sessions_that_were_taken_over_crash_without_ending_the_others() {
-    try (var cluster = TestCluster.start(2)) {
+  @ModeTest
+  void sessions_that_were_taken_over_crash_without_ending_the_others(Mode mode) {
+    try (var cluster = mode.start(2)) {
       RosterNode a = cluster.node("a");
       RosterNode b = cluster.node("b");
       var sessions = a.system().start(DynamicSupervisor.create());

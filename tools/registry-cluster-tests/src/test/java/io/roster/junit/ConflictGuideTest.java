@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +17,6 @@ import io.roster.core.supervisor.ChildSpec;
 import io.roster.core.supervisor.DynamicSupervisor;
 import io.roster.node.RosterNode;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
 
 /** The example of "Hand the state to the winner" in {@code docs/registry/names.md}. */
 class ConflictGuideTest {
@@ -64,9 +64,9 @@ class ConflictGuideTest {
     }
   }
 
-  @Test
-  void the_winner_gets_the_state_of_the_loser() {
-    try (var cluster = TestCluster.start(2, context -> context.message("visits", Message.class))) {
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
+  void the_winner_gets_the_state_of_the_loser(Mode mode) {
+    try (var cluster = mode.start(2, context -> context.message("visits", Message.class))) {
       cluster.split("a");
       for (RosterNode node : cluster.nodes()) {
         var _ =

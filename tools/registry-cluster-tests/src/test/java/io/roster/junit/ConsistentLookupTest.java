@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.CONSISTENT_LOOKUPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -14,16 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 class ConsistentLookupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  @Test
-  void it_sees_each_confirmed_change_or_fails() {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+  @ModeTest(onlyWithVoters = CONSISTENT_LOOKUPS)
+  void it_sees_each_confirmed_change_or_fails(Mode mode) {
+    try (var cluster = mode.start(3)) {
       Lease lease = cluster.client("a").lease(Duration.ofHours(1));
       RosterClient reader = cluster.client("c");
       assertThat(reader.lookupConsistent("web", TIMEOUT).orElseThrow()).isEmpty();
@@ -46,9 +46,9 @@ class ConsistentLookupTest {
     }
   }
 
-  @Test
-  void a_node_limits_the_lookups_that_wait_for_the_voters() {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+  @ModeTest(onlyWithVoters = CONSISTENT_LOOKUPS)
+  void a_node_limits_the_lookups_that_wait_for_the_voters(Mode mode) {
+    try (var cluster = mode.start(3)) {
       var directory = RegistryService.of(cluster.node("c").system()).directory();
       List.of("a", "b").forEach(it -> cluster.find(it).inbox.close());
 
@@ -61,9 +61,9 @@ class ConsistentLookupTest {
     }
   }
 
-  @Test
-  void it_is_refused_without_voters() {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(1, false))) {
+  @ModeTest(onlyWithoutVoters = CONSISTENT_LOOKUPS)
+  void it_is_refused_without_voters(Mode mode) {
+    try (var cluster = mode.start(1)) {
       assertThatIllegalStateException()
           .isThrownBy(() -> cluster.client("a").lookupConsistent("web", TIMEOUT))
           .withMessageContaining("needs a quorum");

@@ -11,12 +11,16 @@ import io.roster.node.groups.GroupEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AutoClose;
 
 /** Removing a monitor also removes the events that it has queued. */
-@RosterCluster
 class DemonitorTest {
   private final List<Object> seen = new CopyOnWriteArrayList<>();
+  @AutoClose private final TestCluster cluster;
+
+  DemonitorTest(Mode mode) {
+    cluster = mode.start(3);
+  }
 
   private final class Watcher implements GenServer<Integer, Object> {
     @Override
@@ -31,50 +35,50 @@ class DemonitorTest {
     }
   }
 
-  private Pid suspendedWatcher(TestCluster cluster) {
+  private Pid suspendedWatcher() {
     Pid pid = cluster.node().system().start(new Watcher()).pid().orElseThrow();
     cluster.node().system().suspend(pid);
     return pid;
   }
 
-  private static void resume(TestCluster cluster, Pid watcher) {
+  private void resume(Pid watcher) {
     cluster.node().system().resume(watcher);
     cluster.settle();
   }
 
-  @Test
-  void a_new_monitor_does_not_get_the_events_of_a_removed_one(TestCluster cluster) {
+  @ModeTest
+  void a_new_monitor_does_not_get_the_events_of_a_removed_one() {
     var groups = cluster.node().groups();
-    Pid watcher = suspendedWatcher(cluster);
+    Pid watcher = suspendedWatcher();
     groups.monitor("g", watcher);
     groups.join("g", watcher);
 
     groups.demonitor("g", watcher);
     List<Pid> members = groups.monitor("g", watcher);
     groups.leave("g", watcher);
-    resume(cluster, watcher);
+    resume(watcher);
 
     assertThat(members).containsExactly(watcher);
     assertThat(seen).containsExactly(new GroupEvent.Left("default", "g", members));
   }
 
-  @Test
-  void the_events_of_other_monitors_remain(TestCluster cluster) {
+  @ModeTest
+  void the_events_of_other_monitors_remain() {
     var groups = cluster.node().groups();
-    Pid watcher = suspendedWatcher(cluster);
+    Pid watcher = suspendedWatcher();
     groups.monitorScope(watcher);
     groups.monitor("g", watcher);
     groups.join("g", watcher);
     groups.join("other", watcher);
 
     groups.demonitorScope(watcher);
-    resume(cluster, watcher);
+    resume(watcher);
 
     assertThat(seen).containsExactly(new GroupEvent.Joined("default", "g", List.of(watcher)));
   }
 
-  @Test
-  void an_event_that_a_selective_receive_has_skipped_is_removed_too(TestCluster cluster) {
+  @ModeTest
+  void an_event_that_a_selective_receive_has_skipped_is_removed_too() {
     var groups = cluster.node().groups();
     cluster
         .node()
@@ -94,15 +98,15 @@ class DemonitorTest {
     assertThat(seen).containsExactly("next");
   }
 
-  @Test
-  void a_removed_node_monitor_delivers_no_event(TestCluster cluster) {
+  @ModeTest
+  void a_removed_node_monitor_delivers_no_event() {
     var nodes = cluster.node().nodes();
-    Pid watcher = suspendedWatcher(cluster);
+    Pid watcher = suspendedWatcher();
     nodes.monitor(watcher);
     cluster.addNode();
 
     nodes.demonitor(watcher);
-    resume(cluster, watcher);
+    resume(watcher);
 
     assertThat(seen).isEmpty();
   }

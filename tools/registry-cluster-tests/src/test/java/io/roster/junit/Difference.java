@@ -4,10 +4,12 @@ package io.roster.junit;
 public enum Difference {
   GRANTS_IN_A_SPLIT("Grants in a split"),
   LEASES_IN_A_SPLIT("Leases in a split"),
-  READS_IN_A_SPLIT("Clients' reads in a split"),
+  READS_IN_A_SPLIT("Reads in a split"),
   NAMES_OF_A_FAILED_NODE("The names of a failed node"),
   MOST_NODES_FAIL("Most nodes or disks fail"),
   FULL_RESTART("A restart of all nodes"),
+  LOST_PROCESS_OF_A_LEASE("A lease that loses its node"),
+  LOST_NAME_OF_A_LEASE("A lease that loses a name"),
   EPOCHS("Epochs"),
   CONSISTENT_LOOKUPS("Consistent lookups");
 

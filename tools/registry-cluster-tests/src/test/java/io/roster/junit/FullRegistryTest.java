@@ -10,7 +10,6 @@ import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.budget.NameBudget;
@@ -19,11 +18,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** A leak on node a, in a cluster whose node c has the smallest heap. */
 class FullRegistryTest {
@@ -32,11 +29,17 @@ class FullRegistryTest {
   private static final Map<String, String> LARGE = Map.of("k", "v".repeat(1_000));
   private static final String CAUSE = "that the heap of node c can hold";
 
-  private final TestCluster cluster =
-      TestCluster.start(Stream.of("a", "b", "c").map(NodeOptions::loopback).toList());
-  private final GlobalNames names = cluster.node("a").names();
-  private final RegistryService registry = RegistryService.of(cluster.node("a").system());
-  private final Pid leaker = spawn("a");
+  private final TestCluster cluster;
+  private final GlobalNames names;
+  private final RegistryService registry;
+  private final Pid leaker;
+
+  FullRegistryTest(Mode mode) {
+    cluster = mode.start(3);
+    names = cluster.node("a").names();
+    registry = RegistryService.of(cluster.node("a").system());
+    leaker = spawn("a");
+  }
 
   @BeforeEach
   void shrink() {
@@ -49,7 +52,7 @@ class FullRegistryTest {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void all_growth_is_refused_with_its_cause_until_names_are_released() throws Exception {
     String lease = ((RegistryReply.Opened) registry.open(TTL).join()).lease();
     assertThat(names.register("small", leaker)).isInstanceOf(Registration.Registered.class);
@@ -81,7 +84,7 @@ class FullRegistryTest {
     assertThat(names.register("new", spawn("a"))).isInstanceOf(Registration.Registered.class);
   }
 
-  @Test
+  @ModeTest
   void a_leak_stops_neither_a_transfer_nor_a_failover() {
     var service = new ProcessName("service");
     Pid successor = spawn("a");
@@ -105,7 +108,7 @@ class FullRegistryTest {
         .isInstanceOf(Registration.Registered.class);
   }
 
-  @Test
+  @ModeTest
   @Tag("slow")
   void a_process_with_very_many_names_gives_all_their_room_back() {
     budget("c").setOwnLimit(Long.MAX_VALUE);

@@ -33,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 
@@ -41,6 +42,8 @@ class GlobalNamesTest {
 
   private static final ProcessName ORDERS = new ProcessName("orders");
 
+  @AutoClose private static final ReusedClusters CLUSTERS = new ReusedClusters();
+
   private TestCluster cluster;
   private RosterNode a;
   private RosterNode b;
@@ -48,15 +51,15 @@ class GlobalNamesTest {
 
   @BeforeEach
   void start(Mode mode) {
-    cluster = mode.start(3);
+    cluster = CLUSTERS.take(mode);
     a = cluster.node("a");
     b = cluster.node("b");
     c = cluster.node("c");
   }
 
   @AfterEach
-  void stop() {
-    cluster.close();
+  void stop(Mode mode) {
+    CLUSTERS.giveBack(mode);
   }
 
   private void eventuallyEverywhere(ProcessName name, Pid owner) {

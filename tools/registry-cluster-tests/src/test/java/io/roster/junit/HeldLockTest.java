@@ -10,27 +10,30 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.locks.HeldLock;
 import io.roster.node.locks.LockResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 
 /** When {@link HeldLock#isHeld} becomes false. */
 class HeldLockTest {
-  @AutoClose
-  private final TestCluster cluster =
-      TestCluster.start(
-          List.of(
-              NodeOptions.loopback("a").withDrainTimeout(Duration.ofMinutes(10)),
-              NodeOptions.loopback("b")));
+  @AutoClose private final TestCluster cluster;
 
-  private final RosterNode a = cluster.node("a");
+  private final RosterNode a;
 
-  @Test
+  HeldLockTest(Mode mode) {
+    cluster =
+        mode.start(
+            List.of(
+                Mode.options("a").withDrainTimeout(Duration.ofMinutes(10)),
+                Mode.options("b"),
+                Mode.options("c")));
+    a = cluster.node("a");
+  }
+
+  @ModeTest
   void a_leave_ends_a_lock_before_its_name_is_released() {
     var taken = new CompletableFuture<HeldLock>();
     CompletableFuture<?> left;
@@ -53,7 +56,7 @@ class HeldLockTest {
     assertThat(left).succeedsWithin(TIMEOUT);
   }
 
-  @Test
+  @ModeTest
   void a_close_ends_only_its_own_acquisition_however_often_it_is_repeated() {
     HeldLock outer = a.locks().lock("l", TIMEOUT).orElseThrow();
     HeldLock inner = a.locks().lock("l", TIMEOUT).orElseThrow();
@@ -67,7 +70,7 @@ class HeldLockTest {
     assertThat(cluster.node("b").locks().tryLock("l")).isEqualTo(new LockResult.Busy<>());
   }
 
-  @Test
+  @ModeTest
   void the_lock_of_a_thread_that_has_ended_is_not_held() {
     HeldLock stale =
         CompletableFuture.supplyAsync(

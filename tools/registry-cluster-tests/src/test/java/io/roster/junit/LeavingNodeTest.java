@@ -11,7 +11,6 @@ import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
 import io.roster.junit.Scripted.Gate;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.locks.HeldLock;
 import io.roster.node.locks.LockResult;
 import java.time.Duration;
@@ -19,9 +18,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leave does to locks and servers. */
 class LeavingNodeTest {
@@ -31,10 +27,9 @@ class LeavingNodeTest {
   private final Gate gate = new Gate();
   private final List<String> terminated = new CopyOnWriteArrayList<>();
 
-  @ParameterizedTest(name = "in a process: {0}")
-  @ValueSource(booleans = {false, true})
-  void a_leave_waits_for_the_code_under_a_lock(boolean isProcess) throws Exception {
-    try (var cluster = start(LONG)) {
+  @ModeTest(cases = {"false", "true"})
+  void a_leave_waits_for_the_code_under_a_lock(boolean isProcess, Mode mode) throws Exception {
+    try (var cluster = start(mode, LONG)) {
       RosterNode a = cluster.node("a");
       var job =
           new FutureTask<>(
@@ -68,9 +63,9 @@ class LeavingNodeTest {
     }
   }
 
-  @Test
-  void a_lock_that_outlasts_the_stop_is_lost_before_another_node_gets_it() {
-    try (var cluster = start(Duration.ZERO)) {
+  @ModeTest
+  void a_lock_that_outlasts_the_stop_is_lost_before_another_node_gets_it(Mode mode) {
+    try (var cluster = start(mode, Duration.ZERO)) {
       HeldLock stale = cluster.node("a").locks().lock("l", TIMEOUT).orElseThrow();
 
       var left = CompletableFuture.runAsync(() -> cluster.leave("a"), Thread::startVirtualThread);
@@ -82,9 +77,9 @@ class LeavingNodeTest {
     }
   }
 
-  @Test
-  void a_leave_waits_neither_for_its_caller_nor_for_an_idle_holder() {
-    try (var cluster = start(LONG)) {
+  @ModeTest
+  void a_leave_waits_neither_for_its_caller_nor_for_an_idle_holder(Mode mode) {
+    try (var cluster = start(mode, LONG)) {
       RosterNode a = cluster.node("a");
       a.system().spawn(self -> a.locks().withLock("leader", TIMEOUT, _ -> self.receive()));
       await().atMost(TIMEOUT).until(() -> !a.locks().list().isEmpty());
@@ -97,9 +92,9 @@ class LeavingNodeTest {
     }
   }
 
-  @Test
-  void servers_stop_newest_first_in_the_unspent_time_of_the_drain() {
-    try (var cluster = start(LONG)) {
+  @ModeTest
+  void servers_stop_newest_first_in_the_unspent_time_of_the_drain(Mode mode) {
+    try (var cluster = start(mode, LONG)) {
       List.of("old", "middle", "new")
           .forEach(name -> cluster.node("a").system().start(new Server(name)));
 
@@ -109,10 +104,9 @@ class LeavingNodeTest {
     }
   }
 
-  private static TestCluster start(Duration drain) {
-    var leaving =
-        NodeOptions.loopback("a").withDrainTimeout(drain).withStopTimeout(Duration.ofMillis(1));
-    return TestCluster.start(List.of(leaving, NodeOptions.loopback("b")));
+  private static TestCluster start(Mode mode, Duration drain) {
+    var leaving = Mode.options("a").withDrainTimeout(drain).withStopTimeout(Duration.ofMillis(1));
+    return mode.start(List.of(leaving, Mode.options("b"), Mode.options("c")));
   }
 
   private final class Server implements GenServer<String, String> {

@@ -11,25 +11,27 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.RegistryService;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 
 /** What a leave does to the leases and watches of programs outside the cluster. */
 class LeavingRegistryTest {
-  @AutoClose
-  private final TestCluster cluster =
-      TestCluster.start(Stream.of("a", "b", "c").map(NodeOptions::loopback).toList());
+  @AutoClose private final TestCluster cluster;
 
-  private final RosterNode a = cluster.node("a");
-  private final RegistryService registry = RegistryService.of(a.system());
+  private final RosterNode a;
+  private final RegistryService registry;
 
-  @Test
+  LeavingRegistryTest(Mode mode) {
+    cluster = mode.start(3);
+    a = cluster.node("a");
+    registry = RegistryService.of(a.system());
+  }
+
+  @ModeTest
   void a_lease_is_not_on_two_nodes_after_the_reply_to_its_move_was_lost() throws Exception {
     openLeaseThatPrefersB();
     var leave = Thread.ofVirtual().unstarted(() -> registry.leave(TIMEOUT));
@@ -46,7 +48,7 @@ class LeavingRegistryTest {
     assertThat(otherNodesWithLeases()).hasSize(1);
   }
 
-  @Test
+  @ModeTest
   void a_lease_that_one_node_refuses_moves_to_the_next() {
     openLeaseThatPrefersB();
     RegistryService.of(cluster.node("b").system()).leave(TIMEOUT);
@@ -69,7 +71,7 @@ class LeavingRegistryTest {
         .toList();
   }
 
-  @Test
+  @ModeTest
   void a_watch_reports_no_name_as_gone_because_its_node_has_left() throws Exception {
     register("s/1");
     try (var feed = registry.directory().watch("s/", NameDirectory.ALL)) {
@@ -82,7 +84,7 @@ class LeavingRegistryTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_leaving_node_begins_no_watch() throws Exception {
     registry.leave(TIMEOUT);
 

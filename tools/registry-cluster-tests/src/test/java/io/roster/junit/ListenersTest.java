@@ -16,16 +16,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /** The application's listeners may block. */
 class ListenersTest {
 
-  private final TestCluster cluster = TestCluster.start(1);
-  private final GlobalNames names = cluster.node().names();
-  private final Pid owner = cluster.node().system().spawn(self -> self.receive());
+  private final TestCluster cluster;
+  private final GlobalNames names;
+  private final Pid owner;
   private final CompletableFuture<Boolean> resume = new CompletableFuture<>();
   private final Queue<String> seen = new ConcurrentLinkedQueue<>();
+
+  ListenersTest(Mode mode) {
+    cluster = mode.start(1);
+    names = cluster.node().names();
+    owner = cluster.node().system().spawn(self -> self.receive());
+  }
 
   @AfterEach
   void close() {
@@ -33,7 +38,7 @@ class ListenersTest {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void every_kind_of_listener_can_register_a_name() throws Exception {
     var results = new LinkedBlockingQueue<Registration>();
     var _ = names.watch("go", _ -> results.add(names.register("one", owner)));
@@ -55,7 +60,7 @@ class ListenersTest {
     }
   }
 
-  @Test
+  @ModeTest
   void a_blocked_listener_delays_no_name_and_misses_no_event() {
     var expected = new ArrayList<String>();
     var _ =
@@ -79,7 +84,7 @@ class ListenersTest {
     assertThat(List.copyOf(seen)).isEqualTo(expected);
   }
 
-  @Test
+  @ModeTest
   void a_listener_that_closes_its_subscription_gets_no_queued_event() {
     var subscription = new CompletableFuture<NameEvent.Subscription>();
     var once =

@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,17 +14,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each side of a split has an owner of a lock and a name. That on a is older. */
 class LockAndNameTest {
   private static final String NAME = "scheduler";
   private static final Duration LONG = Duration.ofMinutes(5);
 
-  private final TestCluster cluster = TestCluster.start(2);
+  private final TestCluster cluster;
+
+  LockAndNameTest(Mode mode) {
+    cluster = mode.start(2);
+  }
 
   @BeforeEach
   void split() {
@@ -35,8 +36,9 @@ class LockAndNameTest {
     cluster.close();
   }
 
-  @ParameterizedTest(name = "traps exits: {0}")
-  @ValueSource(booleans = {false, true})
+  @ModeTest(
+      onlyWithoutVoters = GRANTS_IN_A_SPLIT,
+      cases = {"false", "true"})
   void the_process_that_keeps_the_lock_gets_the_name(boolean traps) {
     Pid older = start("a", traps, self -> self.receive());
     Pid newer = start("b", traps, self -> self.receive());
@@ -48,7 +50,7 @@ class LockAndNameTest {
     assertThat(cluster.node("a").locks().list()).hasSize(1);
   }
 
-  @Test
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
   void a_process_that_outlives_the_loss_of_its_lock_keeps_its_older_name() {
     Pid older = start("a", true, self -> self.receive(Void.class));
     start("b", false, self -> self.receive());
@@ -59,7 +61,7 @@ class LockAndNameTest {
     assertThat(cluster.node("b").locks().list()).isEmpty();
   }
 
-  @Test
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
   void the_lease_that_keeps_the_lock_gets_the_name() {
     Lease older = lease("a");
     Lease newer = lease("b");
@@ -73,8 +75,9 @@ class LockAndNameTest {
     assertThat(newer.isAlive()).isTrue();
   }
 
-  @ParameterizedTest(name = "the rival is on {0}")
-  @ValueSource(strings = {"b", "c"})
+  @ModeTest(
+      onlyWithoutVoters = GRANTS_IN_A_SPLIT,
+      cases = {"b", "c"})
   void a_lease_that_changes_sides_keeps_its_lock_and_name_with_the_higher_token(String rivalNode) {
     Lease moving = leaseOnSideOfA();
     Lease rival = lease(rivalNode);
@@ -91,13 +94,14 @@ class LockAndNameTest {
   }
 
   /** "moving=x" registers x for the lease that changes sides. */
-  @ParameterizedTest(name = "{0}")
-  @CsvSource({
-    "moving=x rival=x,                         true",
-    "rival=x moving=x,                         false",
-    "moving=x moving=lock rival=x rival=lock,  false",
-    "rival=y moving=x moving=y rival=x,        false",
-  })
+  @ModeTest(
+      onlyWithoutVoters = GRANTS_IN_A_SPLIT,
+      cases = {
+        "moving=x rival=x, true",
+        "rival=x moving=x, false",
+        "moving=x moving=lock rival=x rival=lock, false",
+        "rival=y moving=x moving=y rival=x, false"
+      })
   void a_lease_that_changes_sides_keeps_its_older_name_if_it_survives(String steps, boolean wins) {
     for (String rivalNode : List.of("b", "c")) {
       Lease moving = leaseOnSideOfA();

@@ -1,5 +1,10 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.CONSISTENT_LOOKUPS;
+import static io.roster.junit.Difference.FULL_RESTART;
+import static io.roster.junit.Difference.LOST_PROCESS_OF_A_LEASE;
+import static io.roster.junit.Difference.MOST_NODES_FAIL;
+import static io.roster.junit.Difference.READS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -39,10 +44,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was confirmed stays. The holders use no client, which would give up during an outage. */
 @Timeout(180)
@@ -52,8 +54,13 @@ class LoggedOutagesTest {
   private static final Duration TTL = Duration.ofMinutes(2);
   private static final Map<String, String> LATEST = Map.of("address", "second");
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(TestCluster.optionsOf(3, true));
-  private final String holder = open();
+  @AutoClose private final TestCluster cluster;
+  private final String holder;
+
+  LoggedOutagesTest(Mode mode) {
+    cluster = mode.start(TestCluster.optionsOf(3, false));
+    holder = open();
+  }
 
   private RegistryService service() {
     return RegistryService.of(cluster.node().system());
@@ -75,8 +82,9 @@ class LoggedOutagesTest {
     return ask(new Acquire(lease, "job", true, Map.of(), 0, 0));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"leave", "kill", "power cut"})
+  @ModeTest(
+      onlyWithVoters = FULL_RESTART,
+      cases = {"leave", "kill", "power cut"})
   void names_locks_metadata_and_ends_survive_a_full_stop(String stop) {
     String closed = open();
     assertThat(
@@ -118,7 +126,7 @@ class LoggedOutagesTest {
     assertThat(((Granted) lock(rival)).token()).isGreaterThan(grant.token());
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = MOST_NODES_FAIL)
   void a_grant_that_one_voter_missed_survives_the_crash_of_the_others() {
     cluster.split("c");
     var grant = (Granted) lock(holder);
@@ -130,7 +138,7 @@ class LoggedOutagesTest {
     assertThat(lock(holder)).isEqualTo(grant);
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = MOST_NODES_FAIL)
   void no_lease_expires_while_the_leader_is_starting() {
     var engines = Lists.transform(cluster.nodes(), it -> Handover.of(it.system()));
     engines.forEach(it -> it.setStarting(true));
@@ -144,7 +152,7 @@ class LoggedOutagesTest {
     assertThat(ask(new Renew(brief))).isInstanceOf(Failed.class);
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = READS_IN_A_SPLIT)
   void a_starting_node_shows_no_former_owner() {
     var events = new ConcurrentLinkedQueue<String>();
     put(holder, "web/gone", LATEST);
@@ -159,7 +167,7 @@ class LoggedOutagesTest {
     assertThat(events).containsOnly("web/kept");
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = LOST_PROCESS_OF_A_LEASE)
   @Tag("slow")
   void repeated_elections_keep_no_dead_holder_alive() {
     assertThat(lock(holder)).isInstanceOf(Granted.class);
@@ -172,7 +180,7 @@ class LoggedOutagesTest {
     assertThat(lock(open())).isInstanceOf(Granted.class);
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = MOST_NODES_FAIL)
   @Tag("slow")
   void after_the_loss_of_two_disks_known_leases_renew_while_grants_wait() {
     var grant = (Granted) lock(holder);
@@ -196,7 +204,7 @@ class LoggedOutagesTest {
     assertThat(refusals).containsOnly("");
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = MOST_NODES_FAIL)
   void a_founding_ends_only_the_lease_of_a_client_whose_grant_it_has_lost() {
     RosterClient client = cluster.client("a");
     Lease early = client.lease(TTL);
@@ -219,7 +227,7 @@ class LoggedOutagesTest {
     assertThat(early.isAlive()).isTrue();
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = LOST_PROCESS_OF_A_LEASE)
   void a_lease_gets_a_new_process_if_the_stop_of_another_node_ends_its_own() {
     put(holder, "web", LATEST);
     RosterNode node = cluster.node();
@@ -232,7 +240,7 @@ class LoggedOutagesTest {
     assertThat(ask(new Renew(holder))).isEqualTo(new Done());
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = MOST_NODES_FAIL)
   void a_renewal_needs_a_leader_but_no_tenure() {
     var left = Tenure.of(cluster.node("c").system()).leave();
     cluster.settle();
@@ -242,7 +250,7 @@ class LoggedOutagesTest {
         .isEqualTo(new Done());
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = LOST_PROCESS_OF_A_LEASE)
   void the_other_nodes_share_more_leases_of_a_crashed_home_than_they_move_at_once() {
     Stream.generate(() -> service().open(TTL.toMillis()))
         .limit(999)
@@ -257,7 +265,7 @@ class LoggedOutagesTest {
     assertThat(shares.getFirst() + shares.getLast()).isEqualTo(1_000);
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = CONSISTENT_LOOKUPS)
   void a_current_lookup_sees_a_confirmed_update_or_fails() {
     put(holder, "web", LATEST);
     NameDirectory c = RegistryService.of(cluster.node("c").system()).directory();

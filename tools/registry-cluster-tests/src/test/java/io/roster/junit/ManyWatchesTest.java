@@ -15,7 +15,6 @@ import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.AfterSnapshot;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.ClientRegistrySession;
 import io.roster.node.leases.internal.RegistryService;
 import java.time.Duration;
@@ -26,18 +25,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /** Lists and watches by prefix, as a node serves them to one connection. */
 class ManyWatchesTest {
-  private final TestCluster cluster = TestCluster.start(List.of(NodeOptions.loopback("a")));
-  private final RosterNode node = cluster.node("a");
-  private final RegistryService registry = RegistryService.of(node.system());
-  private final ByteBudget budget = ByteBudget.of(node.system());
-  private final Pid owner = node.system().spawn(self -> self.receive());
-  private final ClientRegistrySession connection =
-      new ClientRegistrySession(registry, List.of(), node.system().timers(), "", () -> false);
+  private final TestCluster cluster;
+  private final RosterNode node;
+  private final RegistryService registry;
+  private final ByteBudget budget;
+  private final Pid owner;
+  private final ClientRegistrySession connection;
   private long session;
+
+  ManyWatchesTest(Mode mode) {
+    cluster = mode.start(1);
+    node = cluster.node("a");
+    registry = RegistryService.of(node.system());
+    budget = ByteBudget.of(node.system());
+    owner = node.system().spawn(self -> self.receive());
+    connection =
+        new ClientRegistrySession(registry, List.of(), node.system().timers(), "", () -> false);
+  }
 
   @AfterEach
   void close() {
@@ -45,7 +52,7 @@ class ManyWatchesTest {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void one_poll_has_the_changes_of_the_watches_that_they_concern() throws Exception {
     for (int watch = 0; watch < 50_000; watch++) {
       snapshot(watch, "s" + watch % 25_000 + "/", AfterSnapshot.FOLLOW);
@@ -57,7 +64,7 @@ class ManyWatchesTest {
     assertThat(pollAll()).containsExactly(new OfWatch(List.of(7L, 25_007L), change));
   }
 
-  @Test
+  @ModeTest
   void watches_with_one_prefix_count_and_end_one_by_one() throws Exception {
     snapshot(0, "s/", AfterSnapshot.FOLLOW);
     register("s/early");
@@ -78,7 +85,7 @@ class ManyWatchesTest {
     assertThat(budget.usedBytes()).isZero();
   }
 
-  @Test
+  @ModeTest
   void a_new_watch_does_not_end_with_earlier_ones_of_its_prefix() throws Exception {
     snapshot(1, "", AfterSnapshot.FOLLOW);
     snapshot(2, "", AfterSnapshot.FOLLOW);
@@ -90,7 +97,7 @@ class ManyWatchesTest {
     assertThat(pollAll()).flatMap(OfWatch::watches).containsExactly(1L, 2L);
   }
 
-  @Test
+  @ModeTest
   void changes_that_exceed_a_frame_come_with_the_next_polls() throws Exception {
     for (int watch = 0; watch < 1_000; watch++) {
       snapshot(watch, watch + "/", AfterSnapshot.FOLLOW);
@@ -109,7 +116,7 @@ class ManyWatchesTest {
     assertThat(watches).isEqualTo(LongStream.range(0, 1_000).boxed().toList());
   }
 
-  @Test
+  @ModeTest
   void a_change_between_two_parts_of_the_snapshot_is_not_lost() throws Exception {
     for (int i = 0; i < 200; i++) {
       register("m".repeat(200) + i);
@@ -125,7 +132,7 @@ class ManyWatchesTest {
         .containsExactly("early");
   }
 
-  @Test
+  @ModeTest
   void a_list_leaves_no_watch_behind() throws Exception {
     register("a/1");
     register("b/1");
@@ -135,7 +142,7 @@ class ManyWatchesTest {
     assertThat(budget.usedBytes()).isZero();
   }
 
-  @Test
+  @ModeTest
   void watches_that_are_not_polled_end_and_a_late_poll_learns_of_it() throws Exception {
     snapshot(1, "", AfterSnapshot.FOLLOW);
 
@@ -145,14 +152,14 @@ class ManyWatchesTest {
     assertThat(pollAll().getFirst().reply()).isInstanceOf(Failed.class);
   }
 
-  @Test
+  @ModeTest
   void a_poll_for_another_connection_fails() throws Exception {
     snapshot(1, "", AfterSnapshot.FOLLOW);
 
     assertThat(ask(new RegistryRequest.PollAll(session + 1))).isInstanceOf(Failed.class);
   }
 
-  @Test
+  @ModeTest
   void a_page_has_the_allowed_names_behind_its_start_in_order() {
     List.of("s/c/2", "s/a/1", "s/b/1", "t/1", "s/c/1", "s/a/2", "s/c").forEach(this::register);
     List<String> allowed = List.of("t/", "s/c/", "s/a/", "s/c/1");

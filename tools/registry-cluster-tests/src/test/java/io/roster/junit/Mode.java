@@ -50,9 +50,20 @@ public enum Mode {
     return start(nodes, TestStore.of(nodes.getFirst()), modules);
   }
 
-  private TestCluster start(List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
-    String[] voters = nodes.stream().limit(3).map(it -> it.name().value()).toArray(String[]::new);
-    Stream<NodeOptions> withVoters = nodes.stream().map(it -> it.withQuorum(voters));
+  /** Like {@link #start}, with other voters than the first three nodes. */
+  TestCluster startWithVoters(List<String> voters, List<NodeOptions> nodes) {
+    return start(voters, nodes, TestStore.of(nodes.getFirst()));
+  }
+
+  TestCluster start(List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
+    return start(
+        nodes.stream().limit(3).map(it -> it.name().value()).toList(), nodes, store, modules);
+  }
+
+  private TestCluster start(
+      List<String> voters, List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
+    Stream<NodeOptions> withVoters =
+        nodes.stream().map(it -> it.withQuorum(voters.toArray(String[]::new)));
     return switch (this) {
       case DEFAULT -> TestCluster.start(nodes, store, modules);
       case VOTERS -> TestCluster.start(withVoters.toList(), store, modules);
@@ -77,7 +88,7 @@ public enum Mode {
       assertThat(RegistryService.of(node.system()).directory().currentName("imported")).isPresent();
       assertThat(node.names().unregister("imported", owner)).isTrue();
       node.system().exit(owner, ExitReason.killed());
-      cluster.skip(Duration.ofSeconds(1));
+      cluster.skip(Duration.ofSeconds(2));
       return cluster;
     } catch (RuntimeException | Error e) {
       cluster.close();

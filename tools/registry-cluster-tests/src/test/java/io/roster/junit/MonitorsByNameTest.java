@@ -16,10 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node a monitors names before they have reached it. */
 @Timeout(180)
@@ -31,9 +28,9 @@ class MonitorsByNameTest {
   private final Scripted words = new Scripted();
   private final Queue<ExitReason> downs = new ConcurrentLinkedQueue<>();
 
-  @Test
-  void a_monitor_and_a_stop_find_a_new_or_restarted_owner() {
-    try (var cluster = TestCluster.start(2)) {
+  @ModeTest
+  void a_monitor_and_a_stop_find_a_new_or_restarted_owner(Mode mode) {
+    try (var cluster = mode.start(2)) {
       RosterNode a = cluster.node("a");
       RosterNode b = cluster.node("b");
       for (int i = 0; i < NAMES; i++) {
@@ -56,9 +53,9 @@ class MonitorsByNameTest {
     }
   }
 
-  @Test
-  void a_monitor_finds_an_id_that_has_just_replied() {
-    try (var cluster = TestCluster.start(2, it -> it.worker(words.perId))) {
+  @ModeTest
+  void a_monitor_finds_an_id_that_has_just_replied(Mode mode) {
+    try (var cluster = mode.start(2, it -> it.worker(words.perId))) {
       for (int i = 0; i < NAMES; i++) {
         words.read(cluster.node("a").worker(words.perId, "w" + i));
         monitor(cluster.node("a"), "words/w" + i);
@@ -68,9 +65,9 @@ class MonitorsByNameTest {
     }
   }
 
-  @Test
-  void a_monitor_finds_a_worker_that_another_node_has_just_declared() {
-    try (var cluster = TestCluster.start(2, it -> it.worker(words.declared))) {
+  @ModeTest
+  void a_monitor_finds_a_worker_that_another_node_has_just_declared(Mode mode) {
+    try (var cluster = mode.start(2, it -> it.worker(words.declared))) {
       for (int i = 0; i < 100; i++) {
         cluster.node("b").fleet().start("w" + i, words.declared, "");
         monitor(cluster.node("a"), "w" + i);
@@ -82,11 +79,10 @@ class MonitorsByNameTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"", RosterCluster.SQLITE})
-  void a_monitor_wakes_an_idle_worker_and_creates_none(String store) {
+  @ModeTest(cases = {"", RosterCluster.SQLITE})
+  void a_monitor_wakes_an_idle_worker_and_creates_none(String store, Mode mode) {
     var type = words.perId.withIdleTimeout(Duration.ofMinutes(1));
-    try (var cluster = TestCluster.start(2, store, it -> it.worker(type))) {
+    try (var cluster = mode.start(2, store, it -> it.worker(type))) {
       RosterNode a = cluster.node("a");
       List<String> ids = IntStream.range(0, 8).mapToObj(i -> "w" + i).toList();
       ids.forEach(id -> words.write(a.worker(type, id), id));

@@ -1,5 +1,8 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
+import static io.roster.junit.Difference.LOST_NAME_OF_A_LEASE;
+import static io.roster.junit.Owners.idle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,8 +14,6 @@ import io.roster.core.supervisor.ChildSpec;
 import io.roster.core.supervisor.DynamicSupervisor;
 import io.roster.net.client.Lease;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
-import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.history.HistoryReport;
 import io.roster.node.names.internal.history.HistoryReport.Owner;
 import io.roster.node.names.internal.history.NameHistory;
@@ -20,33 +21,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reasons that the nodes remember together, with and without voters. */
 @Timeout(180)
 class NameHistoryTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration TTL = Duration.ofSeconds(30);
-
-  private static TestCluster start(boolean hasVoters) {
-    return TestCluster.start(
-        Stream.of("a", "b", "c")
-            .map(
-                it ->
-                    NodeOptions.loopback(it)
-                        .withClientOwns("*")
-                        .withNames(NamesOptions.DEFAULT.withRegisterTimeout(TIMEOUT)))
-            .map(it -> hasVoters ? it.withQuorum("a", "b", "c") : it)
-            .toList());
-  }
-
-  private static Pid idle(RosterNode node) {
-    return node.system().spawn(self -> self.receive(Void.class));
-  }
 
   private static Pid own(RosterNode node, String name) {
     Pid pid = idle(node);
@@ -81,10 +62,9 @@ class NameHistoryTest {
                     .matches(String.join("\n", patterns)));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void each_process_has_the_reason_of_its_end(boolean hasVoters) {
-    try (var cluster = start(hasVoters)) {
+  @ModeTest
+  void each_process_has_the_reason_of_its_end(Mode mode) {
+    try (var cluster = mode.start(3)) {
       RosterNode a = cluster.node("a");
       RosterNode b = cluster.node("b");
       a.system().exit(own(a, "one"), new ExitReason.Crashed("disk\n\033full" + "!".repeat(9_999)));
@@ -120,10 +100,9 @@ class NameHistoryTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_lease_stays_one_owner_with_one_token_when_it_moves(boolean hasVoters) {
-    try (var cluster = start(hasVoters)) {
+  @ModeTest
+  void a_lease_stays_one_owner_with_one_token_when_it_moves(Mode mode) {
+    try (var cluster = mode.start(3)) {
       Lease lease = cluster.client("a").lease(TTL, "billing");
       long token = lease.lock("job", Duration.ZERO).orElseThrow();
       assertThat(lease.register("web", Map.of())).isTrue();
@@ -145,10 +124,9 @@ class NameHistoryTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_lease_that_dies_with_its_node_has_expired(boolean hasVoters) {
-    try (var cluster = start(hasVoters)) {
+  @ModeTest
+  void a_lease_that_dies_with_its_node_has_expired(Mode mode) {
+    try (var cluster = mode.start(3)) {
       assertThat(cluster.node("a").lease(TTL, "web").register("web", Map.of())).isTrue();
       cluster.settle();
       cluster.kill("a");
@@ -158,21 +136,27 @@ class NameHistoryTest {
     }
   }
 
-  @Test
-  void a_lease_that_loses_a_name_has_not_released_it() {
-    try (var cluster = start(false)) {
+  @ModeTest
+  void a_lease_ends_when_a_node_unregisters_its_name(Mode mode) {
+    try (var cluster = mode.start(3)) {
       RosterNode a = cluster.node("a");
-      assertThat(a.lease(TTL, "web").register("web", Map.of())).isTrue();
+      Lease lease = a.lease(TTL, "web");
+      assertThat(lease.register("web", Map.of())).isTrue();
       cluster.settle();
       assertThat(a.names().unregister("web", a.names().whereis("web").orElseThrow())).isTrue();
 
-      expect(cluster.nodes(), "web", "a its lease ended: it lost web");
+      expect(
+          cluster.nodes(),
+          "web",
+          mode.hasVoters(LOST_NAME_OF_A_LEASE) ? "a released" : "a its lease ended: it lost web");
+      cluster.settle();
+      assertThat(lease.ended()).succeedsWithin(TIMEOUT).asString().contains("lost web");
     }
   }
 
-  @Test
-  void a_conflict_names_its_winner_which_was_only_unreachable() {
-    try (var cluster = start(false)) {
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
+  void a_conflict_names_its_winner_which_was_only_unreachable(Mode mode) {
+    try (var cluster = mode.start(3)) {
       Pid winner = own(cluster.node("a"), "one");
       cluster.settle();
       cluster.split("a");
@@ -188,9 +172,9 @@ class NameHistoryTest {
     }
   }
 
-  @Test
-  void a_lost_quorum_has_its_remedy_and_logs_only_the_first_names() {
-    try (var cluster = start(true);
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
+  void a_lost_quorum_has_its_remedy_and_logs_only_the_first_names(Mode mode) {
+    try (var cluster = mode.start(3);
         var log = new NodeLog()) {
       supervise(cluster.node("a"), "one");
       for (int i = 0; i < 30; i++) {
@@ -208,11 +192,11 @@ class NameHistoryTest {
     }
   }
 
-  @Test
-  void a_worker_that_ran_on_both_sides_is_merged() {
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
+  void a_worker_that_ran_on_both_sides_is_merged(Mode mode) {
     var words = new Scripted();
     var type = words.perId.withMerge((ours, _) -> ours);
-    try (var cluster = TestCluster.start(2, type)) {
+    try (var cluster = mode.start(2, type)) {
       words.write(cluster.worker(type, "1"), "before");
       cluster.split("a");
       cluster.nodes().forEach(node -> words.write(node.worker(type, "1"), node.id().toString()));

@@ -1,5 +1,7 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.NAMES_OF_A_FAILED_NODE;
+import static io.roster.junit.Difference.READS_IN_A_SPLIT;
 import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -15,7 +17,6 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.CannotKnowException;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.NameFeed;
@@ -25,19 +26,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** A node that cannot know does not tell programs outside the cluster that a name is gone. */
 class OutsideLookupsTest {
-  private final TestCluster cluster =
-      TestCluster.start(
-          Stream.of("a", "b", "c")
-              .map(name -> NodeOptions.loopback(name).withQuorum("a", "b", "c"))
-              .toList());
+  private final TestCluster cluster;
+
+  OutsideLookupsTest(Mode mode) {
+    cluster = mode.start(3);
+  }
 
   @BeforeEach
   void register() {
@@ -51,7 +50,7 @@ class OutsideLookupsTest {
     cluster.close();
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = READS_IN_A_SPLIT)
   void a_cut_off_node_ends_its_watches_and_refuses_until_it_has_the_names_again() throws Exception {
     try (NameFeed feed = watch("a")) {
       cluster.split("a");
@@ -76,7 +75,7 @@ class OutsideLookupsTest {
     assertThat(a.name("svc")).isPresent();
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = READS_IN_A_SPLIT)
   void a_watch_does_not_outlast_a_pause_in_which_its_node_lost_the_quorum() throws Exception {
     try (NameFeed feed = watch("a")) {
       cluster.pause("a");
@@ -85,7 +84,7 @@ class OutsideLookupsTest {
     }
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = NAMES_OF_A_FAILED_NODE)
   void the_names_of_a_node_that_may_hold_the_quorum_are_not_gone_because_gossip_says_so()
       throws Exception {
     try (NameFeed feed = watch("a")) {
@@ -101,7 +100,7 @@ class OutsideLookupsTest {
     }
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = NAMES_OF_A_FAILED_NODE)
   void other_reads_go_on_while_the_names_of_a_node_are_in_doubt() throws Exception {
     var node = cluster.node("a");
     var free = new ProcessName("free");
@@ -128,7 +127,7 @@ class OutsideLookupsTest {
     }
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = NAMES_OF_A_FAILED_NODE)
   @Tag("slow")
   void a_group_loses_the_members_of_a_crashed_node_only_with_its_tenure() {
     var b = cluster.node("b");
@@ -148,7 +147,7 @@ class OutsideLookupsTest {
     kill.join();
   }
 
-  @Test
+  @ModeTest
   void the_majority_reports_the_names_of_a_crashed_node_as_gone() throws Exception {
     try (NameFeed feed = watch("a")) {
       cluster.kill("b");

@@ -1,5 +1,7 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.FULL_RESTART;
+import static io.roster.junit.Difference.MOST_NODES_FAIL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,10 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults that users of etcd, Consul and ZooKeeper have reported. */
 @Tag("slow")
@@ -37,7 +36,11 @@ class PeerFaultsTest {
   private static final List<String> VOTERS = List.of("a", "b", "c");
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(TestCluster.optionsOf(3, true));
+  @AutoClose private final TestCluster cluster;
+
+  PeerFaultsTest(Mode mode) {
+    cluster = mode.start(TestCluster.optionsOf(3, false));
+  }
 
   /** Asks for a name with a lease that nobody renews. */
   private CompletableFuture<RegistryReply> abandon(String name, int seconds, long waitMillis) {
@@ -57,8 +60,7 @@ class PeerFaultsTest {
   /**
    * https://github.com/etcd-io/etcd/issues/15247, https://github.com/hashicorp/consul/issues/1290
    */
-  @ParameterizedTest
-  @ValueSource(ints = {10, 100})
+  @ModeTest(cases = {"10", "100"})
   void a_leader_that_returns_from_a_long_pause_ends_no_lease(int count) {
     RosterClient client = cluster.client();
     var leases = new HashMap<String, Lease>();
@@ -77,7 +79,7 @@ class PeerFaultsTest {
   }
 
   /** https://github.com/etcd-io/etcd/issues/20273 */
-  @Test
+  @ModeTest(onlyWithVoters = FULL_RESTART)
   void repeated_restarts_of_all_voters_keep_no_dead_holder_alive() {
     assertThat(abandon("web", 30, 0).join()).isInstanceOf(Granted.class);
 
@@ -87,8 +89,9 @@ class PeerFaultsTest {
   }
 
   /** https://github.com/etcd-io/etcd/issues/2660, https://github.com/etcd-io/etcd/issues/10686 */
-  @ParameterizedTest
-  @ValueSource(ints = {500, 5_000})
+  @ModeTest(
+      onlyWithVoters = MOST_NODES_FAIL,
+      cases = {"500", "5000"})
   void leases_outlast_an_outage_of_the_disks_and_then_expire_for_all_watchers(int count) {
     LiveNames copy = cluster.client("b").follow("web/");
     IntStream.range(0, count)
@@ -110,8 +113,7 @@ class PeerFaultsTest {
   }
 
   /** https://github.com/etcd-io/etcd/issues/9921 */
-  @ParameterizedTest
-  @ValueSource(ints = {10, 100})
+  @ModeTest(cases = {"10", "100"})
   void a_waiter_whose_lease_has_expired_is_told_and_delays_no_other(int count) {
     assertThat(abandon("job", 30, 0).join()).isInstanceOf(Granted.class);
     var expiring = IntStream.range(0, count).mapToObj(_ -> abandon("job", 5, 60_000)).toList();
@@ -125,7 +127,7 @@ class PeerFaultsTest {
   }
 
   /** https://github.com/samuel/go-zookeeper/pull/237 */
-  @Test
+  @ModeTest(onlyWithVoters = MOST_NODES_FAIL)
   void a_request_that_fails_in_an_outage_leaves_no_owner_behind() {
     RosterNode a = cluster.node("a");
     RosterNode b = cluster.node("b");

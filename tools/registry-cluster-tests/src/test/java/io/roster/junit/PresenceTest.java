@@ -17,23 +17,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 class PresenceTest {
   private static final String ADA = "users/ada";
   private static final int ROUNDS = 1_000;
   private static final int PUSHES = 10;
 
-  private final TestCluster cluster =
-      TestCluster.start(2, context -> context.message("session", Message.class));
+  private final TestCluster cluster;
   private final Queue<String> received = new ConcurrentLinkedQueue<>();
+
+  PresenceTest(Mode mode) {
+    cluster = mode.start(2, context -> context.message("session", Message.class));
+  }
 
   @AfterEach
   void close() {
     cluster.close();
   }
 
-  @Test
+  @ModeTest
   void a_thousand_status_changes_and_takeovers_lose_no_push() {
     var _ = logIn(0, received::add);
     cluster.settle();
@@ -59,7 +61,7 @@ class PresenceTest {
                 cluster.nodes().stream().map(PresenceTest::status).allMatch("status 999"::equals));
   }
 
-  @Test
+  @ModeTest
   void a_replaced_session_forwards_pushes_and_then_ends() {
     ServerRef<Message> old = logIn(0, _ -> {});
     var _ = logIn(0, received::add);

@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
@@ -8,16 +9,13 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.locks.LockResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three voters, and a fourth node that does not vote. */
@@ -25,20 +23,22 @@ import org.junit.jupiter.api.Timeout;
 class QuorumInSplitTest {
   private static final ExitReason LOST = new ExitReason.QuorumLost("default");
 
-  private final TestCluster cluster =
-      TestCluster.start(
-          Stream.of("a", "b", "c", "d")
-              .map(name -> NodeOptions.loopback(name).withQuorum("a", "b", "c"))
-              .toList());
-  private final RosterNode a = cluster.node("a");
-  private final RosterNode d = cluster.node("d");
+  private final TestCluster cluster;
+  private final RosterNode a;
+  private final RosterNode d;
+
+  QuorumInSplitTest(Mode mode) {
+    cluster = mode.start(4);
+    a = cluster.node("a");
+    d = cluster.node("d");
+  }
 
   @AfterEach
   void stop() {
     cluster.close();
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
   void the_minority_ends_its_owners_and_refuses_until_the_heal() throws InterruptedException {
     var changes = new LinkedBlockingQueue<Boolean>();
     var _ = d.quorum().watch(changes::add);
@@ -68,7 +68,7 @@ class QuorumInSplitTest {
     assertThat(d.names().register("m", former.pid)).isInstanceOf(Registration.Registered.class);
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
   void a_blocked_listener_delays_no_change_of_the_quorum_and_misses_none() throws Exception {
     var changes = new LinkedBlockingQueue<Boolean>();
     var resume = new CompletableFuture<Boolean>();
@@ -90,7 +90,7 @@ class QuorumInSplitTest {
     assertThat(changes.take()).isTrue();
   }
 
-  @Test
+  @ModeTest
   void a_name_can_be_replaced_on_purpose_and_outlasts_an_advance_of_the_clock() {
     Pid first = trapping(a, self -> a.names().register("n", self.pid())).pid;
     Pid second = trapping(d, _ -> {}).pid;

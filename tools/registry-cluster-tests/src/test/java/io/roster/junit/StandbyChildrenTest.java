@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,10 +11,7 @@ import io.roster.core.supervisor.ChildSpec;
 import io.roster.core.supervisor.DynamicSupervisor;
 import io.roster.core.supervisor.Restart;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import java.time.Duration;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
@@ -22,11 +20,9 @@ class StandbyChildrenTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int ROOMS = 20;
 
-  @Test
-  void only_the_standby_children_return_with_the_quorum() {
-    var voters =
-        Stream.of("a", "b", "c").map(it -> NodeOptions.loopback(it).withQuorum("a", "b", "c"));
-    try (var cluster = TestCluster.start(voters.toList())) {
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
+  void only_the_standby_children_return_with_the_quorum(Mode mode) {
+    try (var cluster = mode.start(3)) {
       RosterNode c = cluster.node("c");
       var rooms = c.system().start(DynamicSupervisor.create());
       rooms.startChild(room(c, "plain-room")).orElseThrow();

@@ -15,19 +15,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks in handlers, whose release waits for the store. */
 class WorkerLocksTest {
 
   private final Scripted words = new Scripted();
 
-  @Test
-  void a_message_that_is_undone_releases_its_lock() {
+  @ModeTest
+  void a_message_that_is_undone_releases_its_lock(Mode mode) {
     var type = words.perId.withOutboxMax(1);
-    try (var cluster = TestCluster.start(1, type)) {
+    try (var cluster = mode.start(1, type)) {
       var worker = cluster.worker(type, "x");
       var receiver = new Gate();
       worker.cast(
@@ -48,10 +45,9 @@ class WorkerLocksTest {
     }
   }
 
-  @ParameterizedTest(name = "timeout of {0} s")
-  @ValueSource(ints = {0, 60})
-  void a_worker_keeps_a_lock_within_a_handler_and_releases_it_between_two(int seconds) {
-    try (var cluster = TestCluster.start(1, words.perId)) {
+  @ModeTest(cases = {"0", "60"})
+  void a_worker_keeps_a_lock_within_a_handler_and_releases_it_between_two(int seconds, Mode mode) {
+    try (var cluster = mode.start(1, words.perId)) {
       var worker = cluster.worker(words.perId, "x");
       var queued = new Gate();
       worker.cast(words.tell(_ -> queued.pass()));
@@ -72,10 +68,9 @@ class WorkerLocksTest {
     }
   }
 
-  @ParameterizedTest(name = "waiter on {0}")
-  @ValueSource(strings = {"a", "b"})
-  void a_worker_that_always_has_messages_does_not_starve_a_waiter(String node) {
-    try (var cluster = TestCluster.start(2, words.perId)) {
+  @ModeTest(cases = {"a", "b"})
+  void a_worker_that_always_has_messages_does_not_starve_a_waiter(String node, Mode mode) {
+    try (var cluster = mode.start(2, words.perId)) {
       var worker = cluster.worker(words.perId, "x");
       var isOver = new AtomicBoolean();
       var again = new AtomicReference<Scripted.Tell>();

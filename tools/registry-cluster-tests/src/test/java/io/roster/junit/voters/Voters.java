@@ -1,6 +1,5 @@
 package io.roster.junit.voters;
 
-
 import io.roster.junit.TestCluster;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.names.NamesOptions;
