@@ -78,7 +78,7 @@ record Puppet(Pid master) implements GenServer<ProcessContext, Puppet.Order> {
     }
   }
 
-  private static final class Puppets implements NodeModule {
+  static final class Puppets implements NodeModule {
     private final CompletableFuture<ProcessSystem> system = new CompletableFuture<>();
 
     @Override

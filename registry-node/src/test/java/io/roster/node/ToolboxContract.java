@@ -16,6 +16,7 @@ import io.roster.net.nodes.PingResult;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.RpcResult;
 import io.roster.node.admin.NodeView;
+import io.roster.node.config.NodeOptions;
 import io.roster.node.groups.GroupEvent;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.locks.LockResult;
@@ -45,19 +46,26 @@ abstract class ToolboxContract {
   /** Starts the other node, if there is one. */
   abstract String startOther(Path folder) throws Exception;
 
+  /** {@link ToolboxWithVotersIT} repeats these tests in the other modes. */
+  NodeMode mode() {
+    return NodeMode.DEFAULT;
+  }
+
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
-    here = Puppet.node("here");
+    here = mode().start(NodeOptions.loopback("here"), new Puppet.Puppets());
     opened.add(here);
     there = new NodeName(startOther(folder));
     await()
         .atMost(TIMEOUT.multipliedBy(3))
-        .until(
-            () ->
-                here.nodes().ping(there, TIMEOUT) instanceof PingResult.Pong
-                    && here.view().members().members().stream()
-                        .allMatch(NodeView.MemberRow::arbiterReady)
-                    && here.hasAllCopies());
+        .untilAsserted(
+            () -> {
+              assertThat(here.nodes().ping(there, TIMEOUT)).isInstanceOf(PingResult.Pong.class);
+              assertThat(here.view().members().members())
+                  .filteredOn(member -> !member.name().equals("old")) // see NodeMode
+                  .allMatch(NodeView.MemberRow::arbiterReady);
+              assertThat(here.hasAllCopies()).isTrue();
+            });
   }
 
   @AfterAll

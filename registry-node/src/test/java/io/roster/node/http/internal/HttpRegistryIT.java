@@ -19,6 +19,7 @@ import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
+import io.roster.node.NodeMode;
 import io.roster.node.RosterNode;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.common.internal.meters.NodeMeters;
@@ -70,6 +71,11 @@ class HttpRegistryIT {
   private PortUser stranger;
   private PortUser user;
 
+  /** {@link PortsWithVotersIT} repeats these tests in the other modes. */
+  NodeMode mode() {
+    return NodeMode.DEFAULT;
+  }
+
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
     tokens = Files.createFile(folder.resolve("tokens"));
@@ -77,8 +83,10 @@ class HttpRegistryIT {
         .issue("localhost", CertificateAuthority.Role.NODE, folder.resolve("node"));
     var certificates = Certificates.in(folder.resolve("node"));
     node =
-        RosterNode.start(
-            options("a").withSecurity(ClusterSecurity.DEVELOPMENT.withCertificates(certificates)));
+        mode()
+            .start(
+                options("a")
+                    .withSecurity(ClusterSecurity.DEVELOPMENT.withCertificates(certificates)));
     client = HttpClient.newBuilder().sslContext(certificates.context()).build();
     stranger =
         new PortUser(
@@ -403,10 +411,16 @@ class HttpRegistryIT {
   }
 
   @Test
-  void a_consistent_lookup_is_refused_without_voters() {
+  void a_consistent_lookup_needs_voters() {
     acquire(holder(user), "names/current");
 
-    user.send("GET /v1/names/current?consistent=true").isRefusal(400, "bad_request");
+    // See "Consistent lookups" in docs/registry/modes.md.
+    var reply = user.send("GET /v1/names/current?consistent=true");
+    if (mode() == NodeMode.DEFAULT) {
+      reply.isRefusal(400, "bad_request");
+    } else {
+      assertThat(reply.status()).isEqualTo(200);
+    }
     user.send("GET /v1/names/current?consistent=yes").isRefusal(400, "bad_request");
     assertThat(user.send("GET /v1/names/current?consistent=false").status()).isEqualTo(200);
   }

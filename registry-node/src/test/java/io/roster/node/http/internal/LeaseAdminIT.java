@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.roster.net.client.RosterClient;
+import io.roster.node.NodeMode;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
@@ -49,6 +50,11 @@ class LeaseAdminIT {
   private PortUser operator;
   private Path tokenFile;
 
+  /** {@link PortsWithVotersIT} repeats these tests in the other modes. */
+  NodeMode mode() {
+    return NodeMode.DEFAULT;
+  }
+
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
     tokenFile = Files.writeString(folder.resolve("admin"), TOKEN);
@@ -56,11 +62,12 @@ class LeaseAdminIT {
     String token =
         HttpTokens.issue(tokens, "jobs", List.of(Verb.values()), List.of("*"), List.of());
     node =
-        RosterNode.start(
-            NodeOptions.loopback("a")
-                .withAdminToken(TOKEN)
-                .withClientOwns("*")
-                .withHttp(InetAddress.getLoopbackAddress(), 0, tokens));
+        mode()
+            .start(
+                NodeOptions.loopback("a")
+                    .withAdminToken(TOKEN)
+                    .withClientOwns("*")
+                    .withHttp(InetAddress.getLoopbackAddress(), 0, tokens));
     assertThat(node.awaitReady(Duration.ofSeconds(90))).isTrue();
     program =
         new PortUser(http, "http://" + HostPort.of(node.httpAddress().orElseThrow()), Map.of())

@@ -1,0 +1,47 @@
+package io.roster.node;
+
+import static org.awaitility.Awaitility.await;
+
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.leases.internal.RegistryService;
+import io.roster.worker.RosterModule;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The three settings of the registry for a node with real ports, which the in-memory cluster of a
+ * {@code ModeTest} lacks. With voters, the node is the only one, and waits seconds for its first
+ * grant. So those runs are tagged {@code slow}.
+ */
+public enum NodeMode {
+  DEFAULT,
+  VOTERS,
+  TURNED_ON;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  public RosterNode start(NodeOptions options, RosterModule... modules) throws NodeStartException {
+    NodeOptions voter = options.withQuorum(options.name().value());
+    return switch (this) {
+      case DEFAULT -> RosterNode.start(options, modules);
+      case VOTERS -> awaitLog(RosterNode.start(voter, modules));
+      case TURNED_ON -> awaitLog(startBesideNodeThatLeaves(voter, modules));
+    };
+  }
+
+  private static RosterNode startBesideNodeThatLeaves(NodeOptions voter, RosterModule... modules)
+      throws NodeStartException {
+    try (var old =
+        RosterNode.start(NodeOptions.loopback("old").withSecurity(voter.security()), modules)) {
+      return RosterNode.start(voter.withSeeds(List.of(HostPort.of(old.gossipAddress()))), modules);
+    }
+  }
+
+  /** Only the log answers a consistent lookup. */
+  private static RosterNode awaitLog(RosterNode node) {
+    var directory = RegistryService.of(node.system()).directory();
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> directory.currentName("any").isEmpty());
+    return node;
+  }
+}
