@@ -184,7 +184,7 @@ class DivergenceTest {
   }
 
   @Test
-  void a_voter_that_cannot_hear_the_verdict_feeds_no_view_and_no_new_voter() {
+  void a_voter_that_cannot_hear_the_verdict_feeds_no_view() {
     var cluster = started(5);
     var wrong = cluster.leader();
     var _ =
@@ -193,7 +193,7 @@ class DivergenceTest {
                 it.to().equals(wrong)
                     && it.message() instanceof Status sent
                     && !sent.digests().isEmpty());
-    wrong.ledger().corrupt();
+    corrupt(cluster, wrong);
     cluster.await("outvoted", () -> differing(cluster).equals(List.of(wrong.name.value())));
 
     cluster.start("z");
@@ -201,6 +201,7 @@ class DivergenceTest {
 
     assertThat(wrong.leads()).isTrue();
     assertThat(cluster.outsider().view.items).isNotEmpty().doesNotContain(Ledger.WRONG);
+    assertThat(cluster.outsider().view.restores).isOne();
   }
 
   @ParameterizedTest
