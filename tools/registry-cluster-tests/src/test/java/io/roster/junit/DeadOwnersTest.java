@@ -1,0 +1,202 @@
+package io.roster.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.naming.Registration;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.node.RosterNode;
+import io.roster.node.leases.internal.RegistryService;
+import io.roster.node.names.NameEvent;
+import io.roster.node.names.internal.engine.LeasedNames;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Timeout;
+
+/** A node never shows an owner whose end it knows, nor one that it cannot keep current. */
+@Timeout(180)
+class DeadOwnersTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @ModeTest
+  void after_a_down_no_lookup_finds_the_process(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      RosterNode b = cluster.node("b");
+      Pid owner = own(a, "chat/1");
+      var _ = a.groups().join("chats", owner);
+      cluster.settle();
+      var found = new CompletableFuture<List<Object>>();
+      b.system()
+          .whenExited(
+              owner,
+              _ ->
+                  found.complete(
+                      List.of(
+                          b.names().whereis("chat/1"),
+                          b.names().claim("chat/1"),
+                          b.names().claims(),
+                          b.names().count("chat/"),
+                          b.groups().members("chats"))));
+      cluster.settle();
+
+      a.system().exit(owner, ExitReason.killed());
+
+      assertThat(found.join())
+          .containsExactly(Optional.empty(), Optional.empty(), List.of(), 0L, List.of());
+    }
+  }
+
+  @ModeTest
+  void after_an_exit_signal_nothing_returns_the_process_or_acts_for_it(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode b = cluster.node("b");
+      Pid owner = own(cluster.node("a"), "chat");
+      var _ = cluster.node("a").groups().join("chats", owner);
+      cluster.settle();
+
+      signalExit(owner, b);
+
+      assertThat(b.names().await("chat", Duration.ZERO)).isEmpty();
+      assertThat(b.groups().members("chats")).isEmpty();
+      assertThat(b.names().transfer("chat", owner, spawn(b)))
+          .isInstanceOf(Registration.Refused.class);
+    }
+  }
+
+  @ModeTest
+  void a_listener_never_hears_of_an_owner_whose_exit_signal_came_first(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      List<NameEvent> events = eventsOf(cluster.node("b"));
+      Pid dead = spawn(a);
+      signalExit(dead, cluster.node("b"));
+
+      var _ = a.names().register("chat", dead);
+      cluster.settle();
+      a.system().exit(dead, ExitReason.killed());
+      cluster.settle();
+      Pid next = own(a, "chat");
+      cluster.settle();
+
+      await().atMost(TIMEOUT).until(() -> !events.isEmpty());
+      assertThat(events)
+          .singleElement()
+          .isEqualTo(new NameEvent.Registered(events.getFirst().name(), next));
+    }
+  }
+
+  @ModeTest
+  void a_wait_returns_an_owner_only_when_its_node_is_connected(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode b = cluster.node("b");
+      Pid owner = own(cluster.node("a"), "chat");
+      cluster.settle();
+      var mayReconnect = new CompletableFuture<Boolean>();
+      LeasedNames.of(b.system()).afterInputs(mayReconnect::join);
+      var found = new CompletableFuture<Optional<Pid>>();
+      try {
+        var _ = b.nodes().disconnect(owner.nodeName());
+        Thread waiter =
+            Thread.startVirtualThread(
+                () -> found.complete(b.names().await("chat", Duration.ofHours(1))));
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> found.isDone() || waiter.getState() == Thread.State.TIMED_WAITING);
+        assertThat(found).isNotDone();
+      } finally {
+        mayReconnect.complete(true);
+      }
+
+      assertThat(found.join()).contains(owner);
+    }
+  }
+
+  @ModeTest
+  void at_a_heal_only_the_names_that_are_still_held_return(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      List<Pid> ended = IntStream.range(0, 20).mapToObj(it -> own(a, "user/" + it)).toList();
+      Pid living = own(a, "living");
+      cluster.split("c");
+      ended.forEach(it -> a.system().exit(it, ExitReason.killed()));
+      cluster.settle();
+      List<NameEvent> events = eventsOf(cluster.node("c"));
+
+      cluster.heal();
+
+      await().atMost(TIMEOUT).until(() -> !events.isEmpty());
+      assertThat(events)
+          .singleElement()
+          .isEqualTo(new NameEvent.Registered(events.getFirst().name(), living));
+    }
+  }
+
+  @ModeTest
+  void on_a_minority_a_name_ends_with_its_owner(Mode mode) {
+    try (var cluster = mode.start(5)) {
+      Pid owner = own(cluster.node("d"), "chat");
+
+      cluster.split("d", "e");
+      cluster.node("d").system().exit(owner, ExitReason.killed());
+      cluster.settle();
+
+      assertThat(cluster.node("e").names().whereis("chat")).isEmpty();
+    }
+  }
+
+  @ModeTest(onlyWithVoters = Difference.LEASES_IN_A_SPLIT)
+  void a_minority_shows_a_lease_for_one_time_to_live(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode c = cluster.node("c");
+      var service = RegistryService.of(cluster.node("a").system());
+      String lease = ((Opened) service.open(60_000).join()).lease();
+      var _ = service.submit(new Acquire(lease, "web", false, Map.of(), 0, 0)).join();
+      cluster.split("c");
+      assertThat(c.names().whereis("web")).isPresent();
+
+      for (int i = 0; i < 3; i++) {
+        var _ = service.submit(new Renew(lease)).join();
+        cluster.skip(Duration.ofSeconds(21));
+      }
+      assertThat(c.names().whereis("web")).isEmpty();
+
+      cluster.heal();
+      assertThat(c.names().whereis("web")).isPresent();
+    }
+  }
+
+  /** The release of the process's names never follows, so it is as late as it can be. */
+  private static void signalExit(Pid process, RosterNode to) {
+    var exit = new Signal.Exit(process, ExitReason.normal(), true);
+    var _ = SignalGateway.of(to.system()).deliver(process, spawn(to), exit);
+  }
+
+  private static List<NameEvent> eventsOf(RosterNode node) {
+    var events = new CopyOnWriteArrayList<NameEvent>();
+    var _ = node.names().watchAll(events::add);
+    return events;
+  }
+
+  private static Pid own(RosterNode node, String name) {
+    Pid owner = spawn(node);
+    assertThat(node.names().register(name, owner)).isInstanceOf(Registration.Registered.class);
+    return owner;
+  }
+
+  private static Pid spawn(RosterNode node) {
+    return node.system().spawn(self -> self.receive(Void.class));
+  }
+}
