@@ -1,5 +1,7 @@
 package io.roster.node.names;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.common.collect.Streams;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
@@ -43,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -52,6 +55,10 @@ import org.slf4j.Logger;
  * <p>A name has one owner within a connected part of the cluster. Lookups read local memory and
  * never block; they see registrations of other nodes one message later. A name is released when its
  * owner exits, before links and monitors fire, and when its owner's node is gone.
+ *
+ * <p>The calls of one process or thread on one name apply in their order, even if it does not wait
+ * for their results. A call waits for the earlier ones for at most {@link
+ * NamesOptions#registerTimeout}, before its own timeout begins.
  *
  * <p>After a split heals, all nodes agree on one owner. The loser gets a {@code NameConflict} exit
  * signal, which it can trap, and is killed after a grace period. A loser that registered with a
@@ -63,9 +70,13 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   private static final Logger LOG = Loggers.of(GlobalNames.class);
 
+  /** Further registrations behind an earlier call are refused. */
+  private static final int WAITING_CALLS_MAX = 200_000;
+
   private final NamesPart part;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final StartGate gate;
+  private final CallOrder order;
   private final NameCalls calls;
 
   /** One for all listeners, which may share state without a lock. */
@@ -74,6 +85,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   private GlobalNames(NamesPart part) {
     this.part = part;
     gate = StartGate.of(part.system);
+    order = new CallOrder(part.system);
     listeners = ListenerQueue.of(part.system, "name listener");
     calls =
         NameCalls.install(
@@ -134,7 +146,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * @throws IllegalArgumentException if the metadata is too long
    */
   public Registration register(ProcessName name, Pid pid, Map<String, String> metadata) {
-    return await(name, registerAsync(name, pid, metadata));
+    return inTurn(name, () -> await(name, registerAsync(name, pid, metadata)));
   }
 
   /** Same as {@link #register(ProcessName, Pid)}. */
@@ -176,7 +188,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   public Registration updateMetadata(ProcessName name, Pid pid, Map<String, String> metadata) {
     return part.isLeased(name, pid)
         ? new Registration.Refused(name, "only the holder of its lease can change it")
-        : await(name, submit(name, pid, metadata, new Mode.Update()));
+        : inTurn(name, () -> await(name, submit(name, pid, metadata, new Mode.Update())));
   }
 
   /** Same as {@link #updateMetadata(ProcessName, Pid, Map)}. */
@@ -217,7 +229,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    *     re_register_name</a>
    */
   public Registration reRegister(ProcessName name, Pid pid) {
-    return await(name, submit(name, pid, Map.of(), new Mode.Replace()));
+    return inTurn(name, () -> await(name, submit(name, pid, Map.of(), new Mode.Replace())));
   }
 
   /** Same as {@link #reRegister(ProcessName, Pid)}. */
@@ -231,6 +243,10 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * #updateMetadata updates} the metadata.
    */
   public Registration reRegister(ProcessName name, Pid pid, Map<String, String> metadata) {
+    return inTurn(name, () -> replace(name, pid, metadata));
+  }
+
+  private Registration replace(ProcessName name, Pid pid, Map<String, String> metadata) {
     boolean isUpdate = hasOtherMetadata(name, pid, metadata);
     Registration outcome = await(name, submit(name, pid, metadata, new Mode.Replace()));
     return isUpdate && outcome instanceof Registration.Registered
@@ -263,7 +279,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * @return {@code Refused} immediately if the name is free; otherwise as {@link #register}
    */
   public Registration transfer(ProcessName name, Pid from, Pid to) {
-    return await(name, transferAsync(name, from, to));
+    return inTurn(name, () -> await(name, transferAsync(name, from, to)));
   }
 
   /** Same as {@link #transfer(ProcessName, Pid, Pid)}. */
@@ -284,6 +300,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    */
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
+    var _ = order.awaitEarlier(name, timeout());
     return Waits.await(release(name, pid), options().registerTimeout(), false);
   }
 
@@ -481,18 +498,42 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     // Invalid arguments must fail on the caller's thread, also if the gate holds the request.
     Objects.requireNonNull(pid, "pid");
     var checked = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
-    return gate.submit(() -> part.requests.register(name, pid, checked, mode));
+    Supplier<CompletableFuture<Registration>> call =
+        () -> gate.submit(() -> part.requests.register(name, pid, checked, mode));
+    if (!order.isBusy(name)) {
+      return order.submit(name, call);
+    }
+    if (order.waiting() >= WAITING_CALLS_MAX) {
+      return completedFuture(new Registration.Refused(name, "too many pending registrations"));
+    }
+    long deadline = part.nowNanos() + timeout().toNanos();
+    return order.submit(
+        name, () -> part.nowNanos() - deadline < 0 ? call.get() : completedFuture(tooLate(name)));
   }
 
   private CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
-    return gate.follow(() -> part.requests.unregister(name, pid));
+    Objects.requireNonNull(name, "name");
+    Objects.requireNonNull(pid, "pid");
+    return order.submit(name, () -> gate.follow(() -> part.requests.unregister(name, pid)));
+  }
+
+  /** Makes a blocking call after the caller's earlier ones, so that it has its whole timeout. */
+  private Registration inTurn(ProcessName name, Supplier<Registration> call) {
+    return order.awaitEarlier(name, timeout()) ? call.get() : tooLate(name);
+  }
+
+  private static Registration tooLate(ProcessName name) {
+    return new Registration.Refused(name, "waited for an earlier call on this name");
+  }
+
+  private Duration timeout() {
+    return gate.extend(options().registerTimeout());
   }
 
   private Registration await(ProcessName name, CompletableFuture<Registration> outcome) {
     try {
       // The table enforces the timeout. The margin covers a delayed names thread.
-      return outcome.get(
-          gate.extend(options().registerTimeout()).toMillis() + 2_000, TimeUnit.MILLISECONDS);
+      return outcome.get(timeout().toMillis() + 2_000, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Registration.Unknown(name, "the caller was interrupted");

@@ -134,6 +134,10 @@ final class NamesPart {
     return () -> awaitingLinks.remove(task);
   }
 
+  long nowNanos() {
+ return part.nowNanos();
+ }
+
   private boolean isGone(NodeId node) {
     return search.isGone(node);
   }

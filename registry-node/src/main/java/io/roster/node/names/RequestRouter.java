@@ -220,8 +220,6 @@ final class RequestRouter {
   }
 
   CompletableFuture<Boolean> unregister(ProcessName name, Pid pid) {
-    Objects.requireNonNull(name, "name");
-
     ProcessRuntime.of(system).onEffect();
     var call = removals.add(pid.node(), false);
     if (pid.node().equals(self)) {

@@ -77,6 +77,11 @@ final class Registrations {
 
   void verified(Registered registered, boolean valid) {
     var attempt = head(registered.name());
+    if (attempt.isPresent() && attempt.get().announces(registered.id())) {
+      finish(attempt.get(), attempt.get().registered());
+      advance();
+      return;
+    }
     if (attempt.isEmpty() || attempt.get().phase != Phase.VERIFYING) {
       return;
     }
@@ -117,6 +122,10 @@ final class Registrations {
       for (var attempt : List.copyOf(queue)) {
         if (forAll.isPresent() && attempt.isQueuedToRegister()) {
           finish(attempt, forAll.get());
+        } else if (attempt.phase == Phase.ANNOUNCING) {
+          if (state.nowNanos - attempt.untilNanos >= 0) {
+            finish(attempt, attempt.registered());
+          }
         } else if (state.nowNanos - attempt.request.deadlineNanos() >= 0) {
           timedOut(attempt);
         } else if (attempt.phase == Phase.PAUSING && state.nowNanos - attempt.untilNanos >= 0) {
@@ -395,7 +404,7 @@ final class Registrations {
     switch (answer) {
       case StoreAnswer.Granted(Claim claim) -> {
         state.hold(claim);
-        finish(attempt, attempt.registered());
+        granted(attempt, claim);
       }
       case StoreAnswer.Taken(Claim holder) -> {
         attempt.phase = Phase.QUEUED;
@@ -410,6 +419,29 @@ final class Registrations {
       case StoreAnswer.Ended _, StoreAnswer.Released() ->
           throw new IllegalStateException("invariant: unexpected result of Take: " + answer);
     }
+  }
+
+  /**
+   * The caller's next call may be for the former owner, whose node must not act as if it still had
+   * the name. That node answers a verification only after the change that precedes it.
+   */
+  private void granted(Attempt attempt, Claim claim) {
+    Mode mode = attempt.request.mode();
+    Optional<RegistrationId> former =
+        claim
+            .replaces()
+            .filter(_ -> mode instanceof Mode.Replace || mode instanceof Mode.Transfer)
+            .filter(id -> state.peers.isReachable(id.node()));
+    if (former.isEmpty()) {
+      finish(attempt, attempt.registered());
+      return;
+    }
+    attempt.phase = Phase.ANNOUNCING;
+    attempt.former = former;
+    attempt.untilNanos =
+        state.nowNanos
+            + Math.min(VERIFY_TIMEOUT_NANOS, attempt.request.deadlineNanos() - state.nowNanos);
+    state.outbox.verify(former.get().node(), new Registered(attempt.name, former.get()));
   }
 
   private void pause(Attempt attempt, String waitsFor) {
@@ -475,6 +507,9 @@ final class Registrations {
     /** The claim being verified. Present in phase {@code VERIFYING}. */
     Optional<Claim> verifying = Optional.empty();
 
+    /** The registration that it has replaced. Present in phase {@code ANNOUNCING}. */
+    Optional<RegistrationId> former = Optional.empty();
+
     /** Whether the store may have granted the claim in a reply that was lost. */
     boolean uncertain;
 
@@ -493,6 +528,10 @@ final class Registrations {
     /** A lease ends if its name is taken, so it needs the word of the owner's node. */
     boolean takesSilenceForOwner() {
       return phase == Phase.VERIFYING && !(request.mode() instanceof Mode.Restore);
+    }
+
+    boolean announces(RegistrationId replaced) {
+      return phase == Phase.ANNOUNCING && former.equals(Optional.of(replaced));
     }
 
     boolean isQueuedToRegister() {
@@ -525,6 +564,8 @@ final class Registrations {
     /** Reading the owner from the store. */
     FINDING,
     PAUSING,
+    /** It has the name, and waits until the former owner's node knows. */
+    ANNOUNCING,
     /** The caller has its result. A late grant is rolled back. */
     DONE
   }

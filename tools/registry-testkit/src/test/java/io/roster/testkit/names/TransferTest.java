@@ -40,6 +40,36 @@ class TransferTest {
     assertThat(b.replies).containsEntry(registration, new Registration.Registered(ORDERS, next));
   }
 
+  /** Otherwise the caller's next call, which may go to that node, would act on the former owner. */
+  @Test
+  void a_takeover_is_confirmed_when_the_former_owners_node_knows_it() {
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    a.register(ORDERS, a.spawn());
+    cluster.runFor(1_000);
+    var next = b.spawn();
+
+    long takeover = b.register(ORDERS, next, new NamesInput.Mode.Replace());
+    cluster.runUntil("replied", () -> b.replies.containsKey(takeover));
+
+    assertThat(a.lookup(ORDERS).owner()).isEqualTo(next);
+  }
+
+  @Test
+  void a_takeover_succeeds_although_the_former_owners_node_is_silent() {
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    a.register(ORDERS, a.spawn());
+    cluster.runFor(1_000);
+    a.linked.remove(b.id);
+    var next = b.spawn();
+
+    long takeover = b.register(ORDERS, next, new NamesInput.Mode.Replace());
+    cluster.runFor(1_500);
+
+    assertThat(b.replies).containsEntry(takeover, new Registration.Registered(ORDERS, next));
+  }
+
   @Test
   void a_name_that_its_owner_released_a_moment_ago_is_not_transferred() {
     var a = cluster.on("a");
