@@ -62,6 +62,7 @@ final class NamesPart {
   private final PeerMessages peers;
   private final OwnerEvents events;
   private final Set<Runnable> awaitingLinks = ConcurrentHashMap.newKeySet();
+  private final OwnerExits exits;
   private final AtomicInteger leaseRegistrations = new AtomicInteger();
   private final Semaphore frameSlots = new Semaphore(QUEUED_FRAMES_MAX);
   private volatile Consumer<Claim> onDisplaced = _ -> {};
@@ -81,7 +82,8 @@ final class NamesPart {
     context.table.followLocks(LockOwners.of(system), options.loserGrace());
     history = new NameHistory(system, replica, context.membership);
     peers = new PeerMessages(context, this::isGone);
-    requests = new RequestRouter(context, engine, peers, history, options);
+    exits = new OwnerExits(context, table, engine, history);
+    requests = new RequestRouter(context, engine, peers, exits, options);
     conflicts = new NameConflicts(context, history, options.loserGrace());
     searchPart = Part.start(system, "lookups");
     search =
@@ -135,8 +137,8 @@ final class NamesPart {
   }
 
   long nowNanos() {
- return part.nowNanos();
- }
+    return part.nowNanos();
+  }
 
   private boolean isGone(NodeId node) {
     return search.isGone(node);
@@ -182,7 +184,7 @@ final class NamesPart {
       part.execute(
           () -> {
             frameSlots.release();
-            engine.handle(new NamesInput.Received(from, message));
+            exits.handleAfterExits(new NamesInput.Received(from, message));
             if (message instanceof NamesMessage.Verified reply) {
               search.onVerified(reply);
             }
@@ -205,6 +207,7 @@ final class NamesPart {
           watches.changedMetadata(before.get(), now.orElseThrow());
         }
       }
+      case NamesEffect.Wanted(var name) -> exits.hurry(name);
       case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);
       case NamesEffect.Ended(var claim, var cause, var detail) ->
           history.ended(claim, cause, detail);

@@ -10,9 +10,7 @@ import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
-import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.signal.ExitReason;
 import io.roster.core.time.HybridClock;
 import io.roster.net.internal.PendingRequests;
 import io.roster.node.names.claim.Claim;
@@ -26,17 +24,13 @@ import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
 import io.roster.node.names.internal.NamesMessage.UpdateRequest;
 import io.roster.node.names.internal.budget.NameBudget;
-import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.engine.NamesContext;
 import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.start.StartGate;
-import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.quorum.internal.Tenure;
-import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -45,14 +39,10 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Passes registrations, releases and exits to the engine. A request for a remote process goes to
- * that process's node. Thread-safe.
+ * Passes registrations and releases to the engine. A request for a remote process goes to that
+ * process's node. Thread-safe.
  */
 final class RequestRouter {
-  private static final Duration MOVE_DELAY = Duration.ofMillis(500);
-
-  private static final int RELEASES_AT_ONCE_MAX = 10_000;
-
   final HybridClock clock = HybridClock.system();
   final PendingRequests<NodeId, Registration> registrations = new PendingRequests<>();
   final PendingRequests<NodeId, Boolean> removals = new PendingRequests<>();
@@ -64,32 +54,29 @@ final class RequestRouter {
   private final Replica replica;
   private final NameEngine engine;
   private final PeerMessages peers;
-  private final NameHistory history;
+  private final OwnerExits exits;
   private final NamesOptions options;
   private final NameBudget budget;
-  private final LockOwners locks;
   private final Tenure tenure;
   private final StartGate gate;
-  private final ExitHook exitHook = this::processExited;
   private volatile boolean closed;
 
   RequestRouter(
       NamesContext context,
       NameEngine engine,
       PeerMessages peers,
-      NameHistory history,
+      OwnerExits exits,
       NamesOptions options) {
     this.context = context;
     this.engine = engine;
     this.peers = peers;
-    this.history = history;
+    this.exits = exits;
     this.options = options;
     system = context.system;
     self = context.transport.self();
     part = context.part;
     replica = context.replica;
     budget = NameBudget.of(system);
-    locks = LockOwners.of(system);
     tenure = Tenure.of(system);
     gate = StartGate.of(system);
   }
@@ -148,7 +135,7 @@ final class RequestRouter {
     if (!pid.node().equals(self)) {
       return registerRemotely(name, pid, metadata, mode);
     }
-    if (!system.onExit(pid, exitHook)) {
+    if (!system.onExit(pid, exits)) {
       return completedFuture(new Registration.NotAlive(name, pid));
     }
     long growth = budget.growth(name, metadata);
@@ -160,7 +147,8 @@ final class RequestRouter {
     budget.countPending(growth);
     var result = call.result().whenComplete((_, _) -> budget.countPending(-growth));
     if (mode instanceof Mode.Transfer(Pid from)) {
-      result = result.whenComplete((outcome, _) -> history.transferred(from, outcome));
+      result =
+          result.whenComplete((outcome, _) -> NameHistory.of(system).transferred(from, outcome));
     }
     long deadline = part.nowNanos() + gate.extend(options.registerTimeout()).toNanos();
     var input =
@@ -168,8 +156,8 @@ final class RequestRouter {
     part.execute(
         () -> {
           // Checks again, because the table may have handled the exit meanwhile.
-          if (system.onExit(pid, exitHook)) {
-            engine.handle(input);
+          if (system.onExit(pid, exits)) {
+            exits.handleAfterExits(input);
           } else {
             registrations.complete(call.id(), new Registration.NotAlive(name, pid));
           }
@@ -223,7 +211,7 @@ final class RequestRouter {
     ProcessRuntime.of(system).onEffect();
     var call = removals.add(pid.node(), false);
     if (pid.node().equals(self)) {
-      part.execute(() -> engine.handle(new NamesInput.Unregister(call.id(), name, pid)));
+      part.execute(() -> exits.handleAfterExits(new NamesInput.Unregister(call.id(), name, pid)));
     } else if (peers
         .sendIfUp(pid.node(), new UnregisterRequest(call.id(), name, pid))
         .isPresent()) {
@@ -232,40 +220,6 @@ final class RequestRouter {
       var _ = part.after(options.registerTimeout(), () -> removals.abandon(call.id()));
     }
     return call.result();
-  }
-
-  /**
-   * A moved process keeps its names briefly, so that other nodes learn of its successor first. Its
-   * messages are forwarded meanwhile. A worker does not, because its successor registers them
-   * again.
-   */
-  private void processExited(Pid pid, ExitReason reason) {
-    if (reason instanceof ExitReason.Moved && !closed && !ProcessRuntime.of(system).isWorker(pid)) {
-      var _ = part.timers().after(MOVE_DELAY, () -> release(pid, reason));
-    } else {
-      release(pid, locks.reasonBehind(pid, reason));
-    }
-  }
-
-  private void release(Pid pid, ExitReason reason) {
-    replica.table.hide(pid);
-    part.execute(
-        () -> {
-          try {
-            history.exited(pid, reason, () -> releaseAll(pid));
-          } finally {
-            replica.table.unhide(pid);
-          }
-        });
-  }
-
-  /** The effects of releasing a leak in one input would take more heap than its names. */
-  private void releaseAll(Pid pid) {
-    NameSet names = context.table.namesOf(pid);
-    if (names.size() > RELEASES_AT_ONCE_MAX) {
-      names.stream().forEach(name -> engine.handle(new NamesInput.Unregister(0, name, pid)));
-    }
-    engine.handle(new NamesInput.Exited(pid));
   }
 
   /** Fails its requests on the names thread, because dependent stages must not delay gossip. */

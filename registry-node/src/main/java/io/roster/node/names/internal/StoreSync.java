@@ -28,12 +28,6 @@ final class StoreSync {
   /** Registrations queue behind these operations. */
   private static final int IN_FLIGHT_MAX = 1_000;
 
-  /**
-   * They take about 4 % of the heap. Further releases wait in a smaller form, which is safe because
-   * a registration overwrites a record that has ended.
-   */
-  private static final int OPERATIONS_MAX = (int) (Runtime.getRuntime().maxMemory() / 16_000);
-
   private static final int VERIFYING_MAX = 5_000;
 
   /** The rows that a tick examines for a repair, and for the routine write-back. */
@@ -180,8 +174,10 @@ final class StoreSync {
     if (state.awaited.postpone(claim.name(), claim.id())) {
       return;
     }
-    if (callbacks.size() < state.limits.of(OPERATIONS_MAX, 8)) {
-      release(claim.name(), claim.id());
+    // A release can wait, because a registration overwrites a record that has ended.
+    if (writing < inFlightMax) {
+      writing++;
+      release(new Registered(claim.name(), claim.id()), 1, () -> writing--);
     } else {
       releaseLater(claim.name(), claim.id());
     }

@@ -21,6 +21,7 @@ import io.roster.node.raftregistry.internal.format.RegistryDecision.TooEarly;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -37,12 +38,15 @@ final class NameContests {
 
   private final EngineParts parts;
   private final Predicate<ProcessName> isReleasing;
+  private final Consumer<ProcessName> hurryExit;
   private final Table<ProcessName, Long, Contest> waiting = HashBasedTable.create();
   private long questions;
 
-  NameContests(EngineParts parts, Predicate<ProcessName> isReleasing) {
+  NameContests(
+      EngineParts parts, Predicate<ProcessName> isReleasing, Consumer<ProcessName> hurryExit) {
     this.parts = parts;
     this.isReleasing = isReleasing;
+    this.hurryExit = hurryExit;
   }
 
   /** What a caller asks for. */
@@ -81,6 +85,8 @@ final class NameContests {
       parts
           .effects()
           .accept(new NamesEffect.Send(List.of(by), new Confirmed(it.question(), it.claim())));
+    } else {
+      hurryExit.accept(it.claim().name());
     }
   }
 
@@ -168,7 +174,9 @@ final class NameContests {
       } else if (leftNanos <= 0 || !parts.queue().isOpen()) {
         propose();
       } else {
-        if (!claim.id().node().equals(parts.self())) {
+        if (claim.id().node().equals(parts.self())) {
+          hurryExit.accept(name);
+        } else {
           parts
               .effects()
               .accept(

@@ -7,10 +7,12 @@ import com.google.common.collect.Table;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.table.ClaimRow;
+import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Exit;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.IfTaken;
@@ -24,12 +26,17 @@ import io.roster.node.raftregistry.internal.format.RegistryDecision.Taken;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Unknown;
 import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /** Registers and releases the names of this node's processes. */
 final class RaftNames {
+
+  /** Less than the queue sends at once, so that a mass exit leaves room for other commands. */
+  static final int EXITS_SENT_MAX = TenureQueue.SENT_MAX * 2 / 3;
 
   final NameContests contests;
 
@@ -46,13 +53,20 @@ final class RaftNames {
   /** The request of each release that is under way. */
   private final Table<ProcessName, Pid, Long> releases = HashBasedTable.create();
 
+  /** The exits that wait for their turn. There is at most one for each owner. */
+  private final SequencedSet<Pid> exits = new LinkedHashSet<>();
+
+  private int exitsSent;
+  private boolean isSendingExits;
+
   RaftNames(EngineParts parts, ShownNames shown) {
     this.parts = parts;
     this.shown = shown;
-    contests = new NameContests(parts, releases::containsRow);
+    contests = new NameContests(parts, releases::containsRow, this::hurryExit);
   }
 
   void register(NamesInput.Register request) {
+    hurryExit(request.name());
     var attempt = new Attempt(request);
     attempts.put(request.pid(), attempt);
     if (attempts.size() > TenureQueue.QUEUED_MAX) {
@@ -63,6 +77,7 @@ final class RaftNames {
   }
 
   void unregister(long request, ProcessName name, Pid pid) {
+    hurryExit(name);
     if (releases.contains(name, pid) || !(mayGetName(pid) || hasName(name, pid))) {
       parts.effects().accept(new NamesEffect.Unregistered(request, false));
       return;
@@ -85,10 +100,61 @@ final class RaftNames {
     if (mayGetName(pid) || parts.data().namesOf(pid).isPresent()) {
       uncertain.remove(pid);
       shown.hide(pid);
-      parts.queue().insist(new Exit(pid), () -> true, _ -> shown.forgetIfNameless(pid));
+      if (holdsLock(pid)) {
+        exits.addFirst(pid); // its waiters ask for nothing until they see the release
+      } else {
+        exits.addLast(pid);
+      }
+      sendExits();
       attempts
           .removeAll(pid)
           .forEach(it -> it.reply(new Registration.NotAlive(it.request.name(), pid)));
+    }
+  }
+
+  /** The process that holds a lock has no other name. */
+  private boolean holdsLock(Pid pid) {
+    return parts.data().namesOf(pid).filter(it -> it.size() == 1).stream()
+        .flatMap(NameSet::stream)
+        .anyMatch(Claim::isLock);
+  }
+
+  /** Without a tenure each exit ends at once, which must not recurse. */
+  private void sendExits() {
+    if (!isSendingExits) {
+      isSendingExits = true;
+      try {
+        while (exitsSent < EXITS_SENT_MAX && !exits.isEmpty()) {
+          sendExit(exits.removeFirst());
+        }
+      } finally {
+        isSendingExits = false;
+      }
+    }
+  }
+
+  private void sendExit(Pid pid) {
+    exitsSent++;
+    parts
+        .queue()
+        .insist(
+            new Exit(pid),
+            () -> true,
+            _ -> {
+              exitsSent--;
+              shown.forgetIfNameless(pid);
+              sendExits();
+            });
+  }
+
+  /** If the name's owner has exited here, the log gets that now. */
+  private void hurryExit(ProcessName name) {
+    ClaimRow.Packed row = parts.data().row(name);
+    if (row != null && row.owner().node().equals(parts.self())) {
+      parts.effects().accept(new NamesEffect.Wanted(name));
+      if (exits.remove(row.owner())) {
+        sendExit(row.owner());
+      }
     }
   }
 

@@ -13,6 +13,8 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
@@ -83,6 +86,78 @@ class EngineRulesTest {
     rig.renew(SECOND.toNanos() + 2);
     rig.commit();
     assertThat(rig.parts.data().tenure(OTHER)).isEmpty();
+  }
+
+  private static ProcessName session(int number) {
+    return new ProcessName("session" + number);
+  }
+
+  /** Each has one name, and the last holds a lock. */
+  private void exitOwners(int count) {
+    for (int i = 1; i <= count; i++) {
+      ProcessName name = i == count ? new ProcessName(Claim.LOCK_PREFIX + "l") : session(i);
+      rig.apply(
+          SELF,
+          new RegistryCommand.Register(
+              name, new Pid(SELF, i), Map.of(), RegistryCommand.IfTaken.FAIL, Optional.empty(), 0));
+    }
+    for (int i = 1; i <= count; i++) {
+      rig.names.exited(new Pid(SELF, i));
+    }
+  }
+
+  @Test
+  void a_mass_exit_leaves_room_for_a_registration_and_then_ends() {
+    exitOwners(4 * TenureQueue.SENT_MAX);
+
+    rig.names.register(
+        new NamesInput.Register(
+            1,
+            NAME,
+            new Pid(SELF, 100_000),
+            Map.of(),
+            new NamesInput.Mode.Unique(),
+            0,
+            rig.queue.usualDeadline()));
+
+    assertThat(rig.proposed).hasSize(RaftNames.EXITS_SENT_MAX + 1);
+    assertThat(List.copyOf(rig.proposed).getLast().command())
+        .isInstanceOf(RegistryCommand.Register.class);
+    rig.commit();
+    assertThat(rig.table.rows()).hasSize(1);
+  }
+
+  @Test
+  void a_wanted_name_and_a_lock_are_released_before_the_rest_of_a_mass_exit() {
+    exitOwners(3_000);
+    var id =
+        Objects.requireNonNull(rig.parts.data().row(session(2_000))).winner().orElseThrow().id();
+
+    rig.names.contests.asked(
+        OTHER, new NamesMessage.Confirm(1, new NamesMessage.Registered(session(2_000), id)));
+    for (int i = 0; i < 2; i++) {
+      EngineRig.Proposed next = rig.proposed.remove();
+      next.then().accept(new LogOutcome.Applied(rig.apply(SELF, next.command())));
+    }
+
+    assertThat(rig.proposed)
+        .map(EngineRig.Proposed::command)
+        .endsWith(
+            new RegistryCommand.Exit(new Pid(SELF, 2_000)),
+            new RegistryCommand.Exit(new Pid(SELF, 3_000)));
+  }
+
+  @Test
+  void the_loss_of_the_quorum_ends_a_mass_exit() {
+    exitOwners(20_000);
+    rig.proposed.clear();
+
+    rig.tenures.lost();
+    rig.renew(0, OTHER);
+
+    assertThat(rig.proposed).singleElement().matches(it -> it.command() instanceof BeginTenure);
+    rig.commit();
+    assertThat(rig.table.hasHidden()).isFalse();
   }
 
   @Test

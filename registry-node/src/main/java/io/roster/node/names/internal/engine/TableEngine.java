@@ -12,6 +12,7 @@ import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
+import io.roster.node.names.internal.table.NameSet;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -144,6 +145,11 @@ public final class TableEngine implements NameEngine {
   @Override
   public void catchUp(Duration timeout, Consumer<Boolean> then) {
     context.part.execute(() -> then.accept(false));
+  }
+
+  /** The names of a local process. It has none here unless this engine is running. */
+  public NameSet namesOf(Pid local) {
+    return inputs.isRunning() ? table.namesOf(local) : new NameSet();
   }
 
   public void refuse(NamesInput.Register request, String reason) {
