@@ -178,6 +178,26 @@ class DeadOwnersTest {
     }
   }
 
+  @ModeTest(onlyWithVoters = Difference.MOST_NODES_FAIL)
+  void a_name_ends_with_its_owner_while_the_voters_cannot_store_that(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      RosterNode b = cluster.node("b");
+      Pid ended = own(a, "ended");
+      Pid living = own(a, "living");
+      cluster.disks.values().forEach(it -> it.failAfter(0));
+
+      a.system().exit(ended, ExitReason.killed());
+      cluster.advance(Duration.ofSeconds(5));
+      assertThat(b.names().names().values()).containsExactly(living);
+
+      cluster.disks.values().forEach(it -> it.failAfter(Long.MAX_VALUE));
+      cluster.advance(Duration.ofSeconds(10));
+      Pid next = own(b, "ended");
+      assertThat(b.names().names().values()).containsExactly(next, living);
+    }
+  }
+
   /** The release of the process's names never follows, so it is as late as it can be. */
   private static void signalExit(Pid process, RosterNode to) {
     var exit = new Signal.Exit(process, ExitReason.normal(), true);

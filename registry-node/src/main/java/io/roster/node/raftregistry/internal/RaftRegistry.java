@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftRegistry implements NameEngine {
 
-  private static final Duration BUDGET_GAP = Duration.ofSeconds(1);
+  private static final Duration TICK = Duration.ofSeconds(1);
 
   public final LogVersion version;
   private final NameBudget budget;
@@ -57,6 +57,7 @@ public final class RaftRegistry implements NameEngine {
   private final RaftNames names;
   private final PeerConfirmations peers;
   private final LapsedLeases lapsed;
+  private final ExitNotices exits;
   private final View view = new View();
   private final Set<NodeId> members = new HashSet<>();
 
@@ -93,6 +94,7 @@ public final class RaftRegistry implements NameEngine {
     shown = new ShownNames(parts);
     names = new RaftNames(parts, shown);
     peers = new PeerConfirmations(parts, shown, members, this::reviewReadiness);
+    exits = new ExitNotices(parts, shown);
     lapsed = new LapsedLeases(parts, shown);
   }
 
@@ -108,7 +110,7 @@ public final class RaftRegistry implements NameEngine {
 
   @Override
   public Transport.FrameListener start(Transport.FrameListener next) {
-    parts.thread().execute(this::announceBudget);
+    parts.thread().execute(this::tick);
     return logPart.start(next);
   }
 
@@ -125,8 +127,13 @@ public final class RaftRegistry implements NameEngine {
     return started;
   }
 
+  private void tick() {
+    parts.thread().after(TICK, this::tick);
+    announceBudget();
+    exits.review(List.copyOf(members));
+  }
+
   private void announceBudget() {
-    parts.thread().after(BUDGET_GAP, this::announceBudget);
     if (isVoter) {
       budget.reserveForVoter(
           parts.data().tenures().stream().mapToLong(it -> it.owners().size()).sum());
@@ -154,6 +161,7 @@ public final class RaftRegistry implements NameEngine {
       case NamesInput.Received(NodeId from, NamesMessage.Confirm question) ->
           names.contests.asked(from, question);
       case NamesInput.Received(_, NamesMessage.Confirmed reply) -> names.contests.confirmed(reply);
+      case NamesInput.Received(NodeId from, NamesMessage.Verified it) -> exits.received(from, it);
       case NamesInput.Received(NodeId from, NamesMessage.Digest _) ->
           parts.effects().accept(new NamesEffect.ToTenure(new TenureInput.PlainDigest(from)));
       case NamesInput.Received(NodeId from, NamesMessage.Budget _) -> {

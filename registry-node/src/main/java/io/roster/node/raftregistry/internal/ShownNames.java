@@ -32,7 +32,7 @@ final class ShownNames {
   private final Set<NodeId> hiddenNodes = new HashSet<>();
   private final Set<Pid> hiddenLeases = new HashSet<>();
 
-  /** The local processes whose exit is not in the log yet, each with the count of earlier exits. */
+  /** The processes whose exit is not in the log yet, each with the count of earlier exits. */
   private final Map<Pid, Long> exited = new LinkedHashMap<>();
 
   private long exitCount;
@@ -89,21 +89,37 @@ final class ShownNames {
     }
   }
 
-  void forgetIfNameless(Pid process) {
-    if (parts.data().namesOf(process).isEmpty() && exited.remove(process) != null) {
+  /** Returns whether the process has no names. */
+  boolean forgetIfNameless(Pid process) {
+    boolean isNameless = parts.data().namesOf(process).isEmpty();
+    if (isNameless && exited.remove(process) != null) {
       table.unhide(process);
     }
+    return isNameless;
   }
 
   long exitCount() {
     return exitCount;
   }
 
-  /** Whether the log has freed the names of the first {@code count} exited processes. */
+  /** The local processes among the exits after the first {@code count}. */
+  Stream<Pid> exitsSince(long count) {
+    return exited.entrySet().stream()
+        .filter(it -> it.getValue() >= count)
+        .map(Map.Entry::getKey)
+        .filter(this::isLocal);
+  }
+
+  private boolean isLocal(Pid process) {
+    return process.node().equals(parts.self());
+  }
+
+  /** Whether the log has freed the names of the local processes among the first {@code count}. */
   boolean hasFreedExits(long count) {
     return exited.entrySet().stream()
         .takeWhile(it -> it.getValue() < count)
-        .allMatch(it -> parts.data().namesOf(it.getKey()).isEmpty());
+        .map(Map.Entry::getKey)
+        .noneMatch(it -> isLocal(it) && parts.data().namesOf(it).isPresent());
   }
 
   /** Tells the history why the names of another node are about to be hidden. */
