@@ -23,8 +23,6 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class CallOrderTest {
 
@@ -35,19 +33,6 @@ class CallOrderTest {
    */
   private record Call(
       String text, Predicate<ProcessName> awaited, Optional<Consumer<ProcessName>> async) {}
-
-  private static NodeOptions options(String name) {
-    var options = NodeOptions.loopback(name);
-    return options.withNames(options.names().withRegisterTimeout(ClusterLoop.TIMEOUT));
-  }
-
-  static TestCluster start(boolean voters) {
-    return TestCluster.start(
-        Stream.of("a", "b", "c")
-            .map(CallOrderTest::options)
-            .map(it -> voters ? it.withQuorum("a", "b", "c") : it)
-            .toList());
-  }
 
   private static boolean ok(Registration result) {
     return result instanceof Registration.Registered;
@@ -82,10 +67,9 @@ class CallOrderTest {
     return cluster.node(node).system().spawn(ProcessContext::receive);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void each_pair_of_calls_has_the_same_effect_whether_or_not_the_first_is_awaited(boolean voters) {
-    try (var cluster = start(voters)) {
+  @ModeTest
+  void each_pair_of_calls_has_the_same_effect_whether_or_not_the_first_is_awaited(Mode mode) {
+    try (var cluster = mode.start(3)) {
       GlobalNames names = cluster.node("a").names();
       var pairs = new ArrayList<String>();
       for (String nodes : List.of("aa", "ab", "ba", "bc")) {
@@ -142,9 +126,9 @@ class CallOrderTest {
   @Test
   void calls_keep_their_order_at_each_stage_of_the_move_to_the_log() {
     Stream<NodeOptions> voters =
-        Stream.of("a", "b", "c").map(it -> options(it).withQuorum("a", "b", "c"));
+        Stream.of("a", "b", "c").map(it -> Mode.options(it).withQuorum("a", "b", "c"));
     try (var cluster =
-        TestCluster.start(Stream.concat(voters, Stream.of(options("old"))).toList())) {
+        TestCluster.start(Stream.concat(voters, Stream.of(Mode.options("old"))).toList())) {
       List<Pid> pids = oneOnEachNode(cluster);
       GlobalNames names = cluster.node("a").names();
       var results = new CopyOnWriteArrayList<CompletableFuture<Registration>>();
@@ -171,7 +155,7 @@ class CallOrderTest {
 
   @Test
   void registrations_beyond_the_limit_of_waiting_calls_are_refused() {
-    try (var cluster = TestCluster.start(List.of(options("a")))) {
+    try (var cluster = Mode.DEFAULT.start(1)) {
       GlobalNames names = cluster.node().names();
       var name = new ProcessName("n");
       Pid pid = spawn(cluster, "a");

@@ -20,15 +20,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many names of node a end while its threads stand still, and requests queue up behind them. */
-@ParameterizedClass
-@ValueSource(booleans = {false, true})
 class MassExitTest {
 
   private static final int OWNERS = 4_000;
@@ -37,8 +30,8 @@ class MassExitTest {
   private final RosterNode a;
   private final List<Pid> owners = new ArrayList<>();
 
-  MassExitTest(boolean voters) {
-    cluster = CallOrderTest.start(voters);
+  MassExitTest(Mode mode) {
+    cluster = mode.start(3);
     a = cluster.node("a");
   }
 
@@ -82,7 +75,7 @@ class MassExitTest {
     return node.names().registerAsync(name, node.system().spawn(ProcessContext::receive), Map.of());
   }
 
-  @Test
+  @ModeTest
   void a_request_for_another_name_overtakes_most_releases() {
     registerSessions(OWNERS, OWNERS);
     List<ProcessName> changed = Collections.synchronizedList(new ArrayList<>());
@@ -97,8 +90,7 @@ class MassExitTest {
   }
 
   /** The second case is a process whose names are too many for one step. */
-  @ParameterizedTest
-  @CsvSource({"4000, 4000", "1, 12000"})
+  @ModeTest(cases = {"4000, 4000", "1, 12000"})
   void a_request_of_any_node_finds_an_ended_name_free(int processes, int names) {
     registerSessions(processes, names);
 
