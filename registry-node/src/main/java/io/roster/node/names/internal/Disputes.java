@@ -94,7 +94,7 @@ final class Disputes {
   private void review(ProcessName name, boolean hasWaited) {
     var mine = state.own.claim(name);
     var claims = state.index.of(name);
-    if (mine.isPresent() && isReplaced(mine.get(), claims)) {
+    if (mine.isPresent() && state.isReplaced(mine.get())) {
       // Wait, so that other nodes receive the successor before this claim is dropped.
       retiringNanos.putIfAbsent(name, state.nowNanos + RETIRE_NANOS);
       state.claimants.settled(name);
@@ -234,7 +234,7 @@ final class Disputes {
       decide(from, dispute, lostWithoutWinner(dispute.rival(), theirs));
       return;
     }
-    if (isReplaced(theirs, List.of(mine.get()))) {
+    if (state.index.isReplaced(theirs) || mine.get().isSuccessorOf(theirs)) {
       // Not a conflict: the peer drops its claim when it receives the successor.
       return;
     }
@@ -379,14 +379,9 @@ final class Disputes {
   }
 
   private void retire(Claim claim) {
-    if (isReplaced(claim, state.index.of(claim.name()))) {
+    if (state.isReplaced(claim)) {
       state.drop(claim);
     }
-  }
-
-  private boolean isReplaced(Claim mine, List<Claim> claims) {
-    return state.index.isReplaced(mine)
-        || claims.stream().anyMatch(rival -> rival.isSuccessorOf(mine));
   }
 
   private void decide(NodeId to, Dispute dispute, Optional<Claim> winner) {

@@ -66,6 +66,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state = new TableState(self, resolver, limits);
     state.nowNanos = nowNanos;
     store = new StoreSync(state);
+    state.onRaised = store::writeBack;
     sweep = new ClaimSweep(state, store);
     pace = new DeltaPace(nowNanos);
     registrations = new Registrations(state, store);
@@ -331,8 +332,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       var one = registered.get(i);
       if (!valid.get(i)) {
         stream.retract(one.name(), one.id());
-      } else if (state.index.former.forget(one.id())) {
-        state.index.refresh(one.name());
+      } else {
+        state.index.confirm(one.name(), one.id());
       }
       store.verified(one, valid.get(i));
       registrations.verified(one, valid.get(i));
@@ -340,15 +341,15 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   }
 
   private void runTimers(long nowNanos) {
-    state.forgetReplaced();
     registrations.tick();
     state.claimants.tick();
     disputes.tick();
+    state.forgetReplaced(); // only now, or a replaced local claim would return after a pause
     state.awaited.releaseAll(store::releaseLater);
     if (nowNanos - lastDigestNanos >= DIGEST_NANOS) {
       lastDigestNanos = nowNanos;
       store.expireVerifications();
-      state.index.former.doubted().forEach(state::verifyDoubted);
+      state.index.former.doubted().forEach(state::verify);
       var digest = state.own.digest(false);
       state.outbox.send(state.peers.reachable(), digest);
     }

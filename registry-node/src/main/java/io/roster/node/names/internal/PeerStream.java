@@ -6,6 +6,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Change;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -37,6 +38,10 @@ final class PeerStream {
   private long catchUpTo;
 
   private final Map<ProcessName, Change> missed = new LinkedHashMap<>();
+
+  /** The missed claims that have ended again. Those that they have replaced must still end. */
+  private final List<Claim> missedTakeovers = new ArrayList<>();
+
   private long hash;
   private int count;
   private boolean wanting;
@@ -135,6 +140,10 @@ final class PeerStream {
       wantUnlessWaiting(applied);
       return;
     }
+    if (applied < catchUpTo) {
+      // The gap may have been noticed in an old frame, as after a pause.
+      catchUpTo = Math.max(catchUpTo, delta.after() + delta.changes().size());
+    }
     for (var change : skip(delta.changes(), applied - delta.after())) {
       applyOrHold(change);
     }
@@ -148,11 +157,18 @@ final class PeerStream {
   private void applyOrHold(Change change) {
     if (applied >= catchUpTo) {
       apply(change);
-    } else if (missed.put(nameOf(change), change) instanceof Change.Lost(var lost, var winner)) {
-      onLost.accept(lost, winner);
+    } else {
+      switch (missed.put(nameOf(change), change)) {
+        case Change.Lost(var lost, var winner) -> onLost.accept(lost, winner);
+        case Change.Hold(var claim) when claim.replaces().isPresent() -> missedTakeovers.add(claim);
+        case null, default -> {}
+      }
     }
     if (++applied == catchUpTo) {
+      missedTakeovers.forEach(claim -> state.index.noteReplaced(claim, state.nowNanos));
       missed.values().forEach(this::apply);
+      missedTakeovers.forEach(claim -> state.reconsider(claim.name()));
+      missedTakeovers.clear();
       missed.clear();
     }
   }
@@ -201,6 +217,7 @@ final class PeerStream {
     }
     incoming = snapshot;
     missed.clear();
+    missedTakeovers.clear();
     catchUpTo = 0;
     applied = sequence;
     hasSkipped = true;
@@ -232,6 +249,7 @@ final class PeerStream {
         remove(name);
       }
       case Change.Lost(var lost, var winner) -> {
+        state.index.showWinner(lost, winner);
         remove(name);
         onLost.accept(lost, winner);
       }
@@ -246,9 +264,6 @@ final class PeerStream {
     }
     previous.ifPresent(this::uncount);
     previous.ifPresent(replaced -> state.index.former.forget(replaced.id()));
-    if (state.index.isOlderThanShown(claim) && state.index.former.doubt(claim)) {
-      state.verifyDoubted(claim);
-    }
     count++;
     hash += OwnStream.hash(claim);
     // Replaces the previous claim in one step, so that lookups never miss the name.

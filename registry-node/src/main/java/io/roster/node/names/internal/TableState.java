@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /** The state shared by the components of a {@link NameTable}. */
 final class TableState {
@@ -36,6 +37,9 @@ final class TableState {
   /** Names whose local claim may have gained or lost a rival since the last check. */
   final SequencedSet<ProcessName> changed = new LinkedHashSet<>();
 
+  /** Writes the new epoch of a local claim to the store. */
+  Consumer<ProcessName> onRaised = _ -> {};
+
   private long registrations;
   private long bulk;
   private long bulkNanos;
@@ -51,7 +55,12 @@ final class TableState {
     this.awaited = new AwaitedNames(limits);
     this.peers = new Peers(self, limits);
     this.index =
-        new ClaimIndex(new ClaimTable(self.incarnation(), limits), resolver, this::rowChanged);
+        new ClaimIndex(
+            self,
+            new ClaimTable(self.incarnation(), limits),
+            resolver,
+            this::rowChanged,
+            this::verify);
     this.own = new OwnStream(self, index.table);
   }
 
@@ -86,13 +95,6 @@ final class TableState {
     outbox.verify(claim.owner().node(), new NamesMessage.Registered(claim.name(), claim.id()));
   }
 
-  /** If the claim rivals a local one, their dispute decides instead: both may have to lose. */
-  void verifyDoubted(Claim claim) {
-    if (own.claim(claim.name()).isEmpty()) {
-      verify(claim);
-    }
-  }
-
   void drop(Claim claim) {
     dropAfterExit(claim);
     outbox.effect(new NamesEffect.Displaced(claim));
@@ -101,27 +103,48 @@ final class TableState {
   /** Reports no displacement, because a lease can outlive its process. */
   void dropAfterExit(Claim claim) {
     own.drop(claim);
-    remove(claim);
+    index.remove(claim);
   }
 
-  /** An ended claim may hide an earlier one, whose end has not arrived yet. */
+  /** Removes the claim of another node. */
   void remove(Claim claim) {
-    List<Claim> doubted = index.doubtHiddenBy(claim, self);
+    outlive(claim);
     index.remove(claim);
-    doubted.forEach(this::verifyDoubted);
   }
 
   /** Like {@link #remove}, for the claims of departed nodes, which it returns. */
   List<Claim> removeDeparted(ClaimRow row) {
+    List<Claim> gone = index.removeDeparted(row);
     if (row.mayHaveRivals()) {
-      row.winner()
-          .filter(shown -> index.isDeparted(shown.owner().node()))
-          .ifPresent(shown -> index.doubtHiddenBy(shown, self).forEach(this::verifyDoubted));
+      gone.forEach(this::outlive);
     }
-    return index.removeDeparted(row);
+    return gone;
+  }
+
+  /**
+   * A resource may have seen the token of a rival that ends before its conflict is resolved. A lock
+   * is not raised, because its holder loses it to a higher token.
+   */
+  private void outlive(Claim rival) {
+    Claim mine = own.claim(rival.name()).orElse(null);
+    if (mine != null
+        && mine.epoch() < rival.epoch()
+        && !Claim.isLock(mine.name())
+        && !isReplaced(mine)
+        && List.of(mine, rival).containsAll(index.of(mine.name()))) {
+      hold(mine.withEpoch(rival.epoch() + 1));
+      onRaised.accept(mine.name());
+    }
+  }
+
+  /** Whether a local claim has a successor, and only waits to be dropped. */
+  boolean isReplaced(Claim mine) {
+    return index.isReplaced(mine)
+        || index.of(mine.name()).stream().anyMatch(rival -> rival.isSuccessorOf(mine));
   }
 
   void lose(Claim lost, Claim winner) {
+    index.showWinner(lost, winner);
     own.lose(lost, winner);
     index.remove(lost);
     claimants.lost(lost);
@@ -169,8 +192,13 @@ final class TableState {
   private void forget(BiPredicate<RegistrationId, Long> filter) {
     List<ProcessName> names = index.replaced(filter);
     index.forgetReplaced(filter);
-    names.forEach(index::refresh);
-    changed.addAll(names);
+    names.forEach(this::reconsider);
+  }
+
+  /** Call it when a claim to the name has begun or ceased to count as replaced. */
+  void reconsider(ProcessName name) {
+    index.refresh(name);
+    changed.add(name);
   }
 
   private void rowChanged(

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ import org.slf4j.Logger;
 
 /**
  * Indexes the claims of all nodes by name and picks the winner. A name has several claims only
- * during a transfer and after a heal.
+ * during a transfer and after a heal. Lookups show the winner once that takes them neither back to
+ * an earlier owner nor to one that may still lose.
  */
 public final class ClaimIndex {
 
@@ -55,7 +57,9 @@ public final class ClaimIndex {
   /** Nodes that are gone, but still have claims in the table. */
   private final Set<NodeId> departed = new HashSet<>();
 
+  private final NodeId self;
   private final Listener listener;
+  private final Consumer<Claim> onDoubt;
 
   /**
    * Recently replaced claims. They stay hidden even if the successor ends before their node has
@@ -70,7 +74,15 @@ public final class ClaimIndex {
 
   private record Replaced(ProcessName name, long untilNanos) {}
 
-  public ClaimIndex(ClaimTable table, Resolver resolver, Listener listener) {
+  /** {@code onDoubt} asks a claim's node to confirm it. */
+  public ClaimIndex(
+      NodeId self,
+      ClaimTable table,
+      Resolver resolver,
+      Listener listener,
+      Consumer<Claim> onDoubt) {
+    this.self = self;
+    this.onDoubt = onDoubt;
     this.table = table;
     former = new FormerOwners(table.limits);
     this.listener = listener;
@@ -198,11 +210,17 @@ public final class ClaimIndex {
     replaced.entrySet().removeIf(one -> filter.test(one.getKey(), one.getValue().untilNanos()));
   }
 
+  /** Hides the claim that {@code successor} has replaced, from the next change of its row on. */
+  public void noteReplaced(Claim successor, long nowNanos) {
+    successor
+        .replaces()
+        .ifPresent(
+            id -> replaced.put(id, new Replaced(successor.name(), nowNanos + REPLACED_NANOS)));
+  }
+
   /** Adds a claim, replacing any claim of the same node to that name. */
   public void add(Claim claim, long nowNanos) {
-    claim
-        .replaces()
-        .ifPresent(id -> replaced.put(id, new Replaced(claim.name(), nowNanos + REPLACED_NANOS)));
+    noteReplaced(claim, nowNanos);
     ClaimRow row = table.row(claim.name().value());
     // Watchers see a release and a registration, whether or not the sweep has come first.
     if (row != null && hasDeparted() && !removeDeparted(row).isEmpty()) {
@@ -216,11 +234,6 @@ public final class ClaimIndex {
     next.removeIf(other -> other.owner().node().equals(claim.owner().node()));
     next.add(claim);
     set(claim.name(), row, next);
-  }
-
-  /** Whether a claim that has just arrived would take lookups back to an earlier owner. */
-  public boolean isOlderThanShown(Claim claim) {
-    return former.isOlder(claim, shown(table.row(claim.name().value())));
   }
 
   private static Optional<Claim> shown(@Nullable ClaimRow row) {
@@ -242,19 +255,30 @@ public final class ClaimIndex {
     }
   }
 
-  /** Doubts and returns the earlier claims of other nodes that lookups would go back to. */
-  public List<Claim> doubtHiddenBy(Claim ending, NodeId self) {
-    ClaimRow row = table.row(ending.name().value());
-    if (row == null || !row.mayHaveRivals() || !ending.owner().equals(row.owner())) {
-      return List.of();
+  /** Shows a doubted claim, which its node has confirmed, unless another has the name by now. */
+  public void confirm(ProcessName name, RegistrationId id) {
+    if (former.forget(id)) {
+      ClaimRow row = table.row(name.value());
+      List<Claim> claims = live(row);
+      set(name, row, claims, pick(claims, shown(row), id));
     }
-    var doubted = new ArrayList<Claim>();
-    for (Claim other : candidates(live(row))) {
-      if (!other.owner().node().equals(self) && isOlderThanShown(other) && former.doubt(other)) {
-        doubted.add(other);
-      }
+  }
+
+  /**
+   * Moves lookups from the loser of a conflict to its winner. The winner's raised epoch can arrive
+   * with the loser's stream before it does with its own, and the name must not be free meanwhile.
+   */
+  public void showWinner(Claim lost, Claim winner) {
+    ClaimRow row = table.row(lost.name().value());
+    List<Claim> claims = live(row);
+    if (winner.epoch() > lost.epoch()
+        && !winner.id().equals(lost.id())
+        && shown(row).filter(it -> it.id().equals(lost.id())).isPresent()
+        && candidates(claims).stream()
+            .anyMatch(it -> it.id().equals(winner.id()) && it.epoch() < winner.epoch())) {
+      former.forget(winner.id());
+      set(lost.name(), row, claims, Optional.of(winner));
     }
-    return doubted;
   }
 
   public void remove(Claim claim) {
@@ -272,20 +296,81 @@ public final class ClaimIndex {
   }
 
   private void set(ProcessName name, @Nullable ClaimRow before, List<Claim> claims) {
+    set(name, before, claims, pick(claims, shown(before), null));
+  }
+
+  private void set(
+      ProcessName name, @Nullable ClaimRow before, List<Claim> claims, Optional<Claim> picked) {
     table.reservations.claimsChanged(before, claims);
     Optional<Claim> shown = shown(before);
-    Optional<Claim> winner = winner(former.withoutDoubted(claims));
-    if (winner.isEmpty()) {
-      winner = table.reservations.of(name.value()).filter(it -> !former.isOlder(it, shown));
-    }
-    if (shown.isPresent() && winner.isEmpty() && !isDeparted(shown.get().owner().node())) {
-      former.ended(shown.get());
+    Optional<Claim> winner =
+        picked.or(() -> table.reservations.of(name.value()).filter(it -> !isOlder(it, shown)));
+    if (shown.isPresent() && winner.isEmpty()) {
+      former.ended(shown.get(), isDeparted(shown.get().owner().node()));
     }
     ClaimRow row = ClaimRow.of(claims, winner, before == null ? List.of() : before.reservations());
     table.set(name.value(), before, row);
     boolean hasRivals =
         (before != null && before.mayHaveRivals()) || (row != null && row.mayHaveRivals());
     listener.changed(name, shown, winner, hasRivals);
+  }
+
+  /** The claim for lookups. It doubts those of other nodes that would take them back. */
+  private Optional<Claim> pick(
+      List<Claim> claims, Optional<Claim> shown, @Nullable RegistrationId confirmed) {
+    while (true) {
+      Claim next = preferred(candidates(former.withoutDoubted(claims)), shown).orElse(null);
+      if (next == null) {
+        return Optional.empty();
+      }
+      if (shown.isPresent() && shown.get().id().equals(next.id())) {
+        return Optional.of(next.withEpoch(Math.max(next.epoch(), shown.get().epoch())));
+      }
+      boolean isCertain = next.id().equals(confirmed) || next.owner().node().equals(self);
+      if (isCertain || !isOlder(next, shown) || !former.doubt(next)) {
+        return Optional.of(next);
+      }
+      onDoubt.accept(next);
+    }
+  }
+
+  /**
+   * The shown owner stays until it has lost its conflict, because it keeps the name if its rival
+   * ends first. It yields at once only to a higher token of its own tenure, which is probably a
+   * takeover, to that of a lock, and to that of a local process, which has just been granted.
+   */
+  private Optional<Claim> preferred(List<Claim> candidates, Optional<Claim> shown) {
+    if (candidates.size() < 2) {
+      return candidates.isEmpty() ? Optional.empty() : Optional.of(candidates.getFirst());
+    }
+    Optional<Claim> winner = resolve(candidates);
+    Claim present =
+        shown
+            .flatMap(it -> candidates.stream().filter(one -> one.id().equals(it.id())).findAny())
+            .orElse(null);
+    if (present == null) {
+      return winner;
+    }
+    long epoch = shown.orElseThrow().epoch();
+    return winner
+        .filter(it -> it.epoch() >= epoch)
+        .filter(it -> Claim.isLock(it.name()) || it.since() == present.since())
+        .or(
+            () ->
+                candidates.stream()
+                    .filter(it -> it.owner().node().equals(self) && it.epoch() > epoch)
+                    .findAny())
+        .or(() -> Optional.of(present));
+  }
+
+  private boolean isOlder(Claim claim, Optional<Claim> shown) {
+    if (shown.isEmpty() || shown.get().since() != claim.since()) {
+      return former.isOlder(claim, shown);
+    }
+    // A lease's claims and its reservation follow each other in any order of their epochs.
+    return claim.epoch() < shown.get().epoch()
+        && !claim.isSuccessorOf(shown.get())
+        && table.reservations.of(claim.name().value()).isEmpty();
   }
 
   /** From now on, the claims of this node do not count. */

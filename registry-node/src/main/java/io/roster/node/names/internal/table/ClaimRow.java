@@ -85,10 +85,14 @@ public sealed interface ClaimRow {
     private boolean isExactly(Claim winner, List<Claim> claims, List<Claim> reservations) {
       return (number == 0
               ? claims.isEmpty()
-              : claims.size() == 1 && claims.getFirst().id().equals(winner.id()))
+              : claims.size() == 1 && isSame(claims.getFirst(), winner))
           && winner.id().node().equals(node())
           && winner.metadata().equals(rest.metadata)
           && reservations.equals(reservations());
+    }
+
+    private static boolean isSame(Claim claim, Claim winner) {
+      return claim.id().equals(winner.id()) && claim.epoch() == winner.epoch();
     }
 
     NodeId node() {

@@ -13,9 +13,9 @@ import java.util.Optional;
 
 /**
  * Keeps lookups from going back to an earlier owner. The streams of two nodes have no common order,
- * so the claim of a name's former owner can arrive after that of its successor. Such a claim has a
- * lower epoch than the last one that lookups have shown. It is doubted, and not shown, until its
- * node confirms it, as it does after a heal.
+ * so the claim of a name's former owner can arrive, or still be here, after its successor has
+ * ended. Such a claim has a lower epoch than the last one that lookups have shown. It is doubted,
+ * and not shown, until its node confirms it.
  */
 public final class FormerOwners {
 
@@ -35,23 +35,22 @@ public final class FormerOwners {
             (name, _) -> EndedShare.bytesOf(name));
   }
 
-  /** Call it when lookups stop showing {@code claim}. */
-  void ended(Claim claim) {
-    last.put(claim.name(), claim.epoch());
+  /**
+   * Call it when lookups stop showing {@code claim}. It may return if its node was out of reach.
+   */
+  void ended(Claim claim, boolean mayReturn) {
+    last.put(claim.name(), mayReturn ? claim.epoch() - 1 : claim.epoch());
   }
 
   /** Whether {@code claim} is older than what lookups show or have shown. */
   boolean isOlder(Claim claim, Optional<Claim> shown) {
-    if (shown.isPresent() && shown.get().since() == claim.since()) {
-      return false;
-    }
     Long before = last.get(claim.name());
     return (shown.isPresent() && claim.epoch() < shown.get().epoch())
         || (before != null && claim.epoch() <= before);
   }
 
   /** Returns false at the limit. So many at once are the conflicts of a heal, which are current. */
-  public boolean doubt(Claim claim) {
+  boolean doubt(Claim claim) {
     if (doubted.size() >= limits.of(DOUBTED_MAX, 4)) {
       return false;
     }

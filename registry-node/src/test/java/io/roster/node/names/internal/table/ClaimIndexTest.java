@@ -14,9 +14,11 @@ class ClaimIndexTest {
   void a_fault_is_logged_once_with_the_rule_that_applies_instead() {
     var index =
         new ClaimIndex(
+            SampleClaims.node("z"),
             new ClaimTable(1, ProtocolLimits.USUAL),
             _ -> Optional.of(SampleClaims.claim("z", 1, 1)),
-            (_, _, _, _) -> {});
+            (_, _, _, _) -> {},
+            _ -> {});
     index.add(SampleClaims.claim("a", 1, 10), 0);
 
     try (var log = new LogLines(ClaimIndex.class)) {

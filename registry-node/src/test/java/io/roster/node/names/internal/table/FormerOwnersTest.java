@@ -29,6 +29,7 @@ class FormerOwnersTest {
   private static final NodeId SELF = SampleClaims.node("a");
   private static final NodeId B = SampleClaims.node("b");
   private static final NodeId C = SampleClaims.node("c");
+  private static final long SECOND = 1_000_000_000L;
   private static final ProcessName NAME = new ProcessName("orders");
 
   private final NameTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0);
@@ -127,6 +128,123 @@ class FormerOwnersTest {
     handle(new NamesInput.Reserve(later));
 
     assertThat(shown).containsExactly(Optional.of(later.owner()), Optional.empty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_replaced_claim_does_not_return_when_its_successor_ends_much_later(boolean itsNodeDies) {
+    Claim successor = successorOf(earlier, C);
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
+    receive(C, new NamesMessage.Delta(0, List.of(hold(successor))));
+    collect(table.tick(10 * SECOND));
+
+    if (itsNodeDies) {
+      handle(new NamesInput.MemberDown(C));
+    } else {
+      receive(C, new NamesMessage.Delta(1, List.of(drop(successor))));
+    }
+
+    assertThat(shown).containsExactly(owner(earlier), owner(successor), Optional.empty());
+  }
+
+  @Test
+  void a_replaced_claim_does_not_return_when_its_release_is_late() {
+    Claim successor = successorOf(earlier, C);
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
+    receive(C, new NamesMessage.Delta(0, List.of(hold(successor), drop(successor))));
+
+    collect(table.tick(10 * SECOND));
+
+    assertThat(shown).containsExactly(owner(earlier), owner(successor), Optional.empty());
+  }
+
+  @Test
+  void a_replaced_local_claim_does_not_return_after_a_pause() {
+    Claim own = register(1);
+    Claim successor = successorOf(own, C);
+    receive(C, new NamesMessage.Delta(0, List.of(hold(successor), drop(successor))));
+
+    collect(table.tick(10 * SECOND));
+
+    assertThat(shown).containsExactly(owner(own), owner(successor), Optional.empty());
+    assertThat(table.claims(NAME)).isEmpty();
+  }
+
+  @Test
+  void a_takeover_counts_although_it_has_ended_before_this_node_catches_up() {
+    Claim own = register(1);
+    Claim successor = successorOf(own, C);
+    receive(C, new NamesMessage.Digest(2, 0, false));
+
+    receive(C, new NamesMessage.Delta(0, List.of(hold(successor), drop(successor))));
+    collect(table.tick(10 * SECOND));
+
+    assertThat(shown).containsExactly(owner(own), Optional.empty());
+    assertThat(table.claims(NAME)).isEmpty();
+  }
+
+  @Test
+  void an_old_frame_does_not_make_a_node_show_the_owners_of_that_time() {
+    receive(B, new NamesMessage.Delta(1, List.of(hold(claim(new ProcessName("other"), B, 5)))));
+
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier), drop(earlier))));
+
+    assertThat(shown).isEmpty();
+  }
+
+  @Test
+  void an_owner_stays_until_it_has_lost_and_its_token_passes_that_of_a_rival_that_ends() {
+    Claim own = register(2);
+    Claim older = earlier.withEpoch(own.epoch() + 10);
+
+    receive(B, new NamesMessage.Delta(0, List.of(hold(older), drop(older))));
+
+    assertThat(shown).containsOnly(owner(own));
+    assertThat(table.table().claim(NAME.value())).contains(own.withEpoch(older.epoch() + 1));
+  }
+
+  @Test
+  void the_winner_of_a_conflict_follows_the_loser_without_a_gap_and_with_a_higher_token() {
+    Claim raised = earlier.withEpoch(later.epoch() + 1);
+    receive(C, new NamesMessage.Delta(0, List.of(hold(later))));
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
+    assertThat(shown).containsExactly(owner(later));
+
+    receive(C, new NamesMessage.Delta(1, List.of(new NamesMessage.Change.Lost(later, raised))));
+
+    assertThat(shown).containsExactly(owner(later), owner(earlier));
+    assertThat(table.table().claim(NAME.value())).contains(raised);
+    assertThat(table.claims(NAME)).as("the copy of the winner's stream").containsExactly(earlier);
+  }
+
+  @Test
+  void a_claim_from_before_the_owner_on_a_dead_node_needs_a_confirmation() {
+    receive(C, new NamesMessage.Delta(0, List.of(hold(later))));
+    handle(new NamesInput.MemberDown(C));
+
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
+
+    assertThat(shown).containsExactly(owner(later), Optional.empty());
+  }
+
+  private Claim register(long number) {
+    var mode = new NamesInput.Mode.Unique();
+    var request =
+        new NamesInput.Register(1, NAME, new Pid(SELF, 1), Map.of(), mode, number << 16, SECOND);
+    for (NamesEffect effect : table.handle(request, 0)) {
+      if (effect instanceof NamesEffect.Submit(long ticket, var operation)) {
+        handle(new NamesInput.Stored(ticket, operation.apply(Optional.empty()).answer()));
+      }
+    }
+    return table.table().claim(NAME.value()).orElseThrow();
+  }
+
+  private static Claim successorOf(Claim claim, NodeId node) {
+    return claim.transferredTo(new Pid(node, 9), new RegistrationId(node, 9), Map.of());
+  }
+
+  private static Optional<Pid> owner(Claim claim) {
+    return Optional.of(claim.owner());
   }
 
   private static Claim claim(NodeId node, long number) {
