@@ -3,7 +3,10 @@ package io.roster.node.locks;
 /** One acquisition of a lock. Thread-safe. */
 public interface HeldLock extends AutoCloseable {
 
-  /** The fencing token, which grows with each holder. The resource should refuse lower ones. */
+  /**
+   * The fencing token, which grows with each holder and never changes for one. The resource should
+   * refuse lower ones.
+   */
   long token();
 
   /**

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -163,7 +164,7 @@ public final class Locks {
                     claim.name().value().substring(Claim.LOCK_PREFIX.length()),
                     claim.owner().nodeName(),
                     claim.metadata().getOrDefault(OWNER, ""),
-                    claim.epoch()))
+                    names.token(claim.name().value(), claim.owner()).orElse(claim.epoch())))
         .sorted(Comparator.comparing(Info::name))
         .toList();
   }
@@ -284,11 +285,11 @@ public final class Locks {
   }
 
   private LockResult<HeldLock> granted(Owned wanted, LockHolder holder, Runnable onRelease) {
-    var claim = names.claim(wanted.name()).filter(known -> known.owner().equals(holder.pid()));
-    if (claim.isEmpty()) {
+    OptionalLong token = names.token(wanted.name().value(), holder.pid());
+    if (token.isEmpty()) {
       return new LockResult.Busy<>();
     }
-    holder.granted(claim.get().epoch(), onRelease);
+    holder.granted(token.getAsLong(), onRelease);
     held.add(wanted, holder);
     lines.served(wanted.name(), wanted.owner());
     if (held.refuses(wanted)) {

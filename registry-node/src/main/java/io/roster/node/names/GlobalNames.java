@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -334,6 +336,37 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return claim(new ProcessName(name));
   }
 
+  /**
+   * The fencing token of {@code owner}'s registration, or empty if it does not have the name.
+   * Unlike the epoch of {@link #claim}, it is never that of a rival. It can grow while the owner
+   * keeps the name, as after a heal: read it for each write, or use {@link #watchToken}.
+   */
+  public OptionalLong token(String name, Pid owner) {
+    Objects.requireNonNull(owner, "owner");
+    return claim(name).stream()
+        .filter(claim -> claim.owner().equals(owner))
+        .mapToLong(part.replica.table::tokenOf)
+        .findAny();
+  }
+
+  /**
+   * Passes the present {@link #token} to {@code listener}, and then each new one, until the
+   * subscription is closed. Quick changes can be merged. The listener runs like a {@link
+   * NameEvent.Listener}.
+   */
+  public NameEvent.Subscription watchToken(
+      String name, Pid owner, Consumer<OptionalLong> listener) {
+    var watched = new ProcessName(name);
+    Objects.requireNonNull(owner, "owner");
+    var check =
+        new TokenWatch(() -> token(name, owner), Objects.requireNonNull(listener, "listener"));
+    var queued = new QueuedListener(listeners, _ -> check.run());
+    NameEvent.Subscription events = part.watches.add(watched, (Watches.OfTokens) queued::on);
+    // Only after subscribing, so that no change falls between the first read and the events.
+    queued.on(new NameEvent.Registered(watched, owner));
+    return queued.closing(events);
+  }
+
   public SortedMap<ProcessName, Pid> names() {
     var names = new TreeMap<ProcessName, Pid>();
     claims().forEach(claim -> names.put(claim.name(), claim.owner()));
@@ -427,11 +460,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
       return source.apply(listener);
     }
     var queued = new QueuedListener(listeners, listener);
-    NameEvent.Subscription events = source.apply(queued);
-    return () -> {
-      events.close();
-      queued.close();
-    };
+    return queued.closing(source.apply(queued));
   }
 
   /**

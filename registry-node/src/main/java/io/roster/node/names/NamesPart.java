@@ -204,7 +204,7 @@ final class NamesPart {
         before.ifPresent(claim -> history.changed(claim, now));
         boolean hasOwner = events.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && hasOwner) {
-          watches.changedMetadata(before.get(), now.orElseThrow());
+          watches.changedClaim(before.get(), now.orElseThrow(), it -> isLeased(name, it.owner()));
         }
       }
       case NamesEffect.Wanted(var name) -> exits.hurry(name);

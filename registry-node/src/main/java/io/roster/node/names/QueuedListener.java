@@ -35,7 +35,15 @@ final class QueuedListener implements NameEvent.Listener {
         });
   }
 
-  void close() {
+  /** A subscription that closes {@code source}, and then this listener. */
+  NameEvent.Subscription closing(NameEvent.Subscription source) {
+    return () -> {
+      source.close();
+      close();
+    };
+  }
+
+  private void close() {
     if (!isClosed && waiting.get() > 0) {
       queue.flush(CLOSE_WAIT);
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /** The listeners for name events. Thread-safe. */
@@ -61,16 +62,29 @@ final class Watches {
     }
   }
 
-  /** Reports other metadata of the same owner. */
-  void changedMetadata(Claim before, Claim now) {
-    if (before.owner().equals(now.owner()) && !before.metadata().equals(now.metadata())) {
+  /** Marks a listener that also gets a {@code Registered} event for a raised epoch. */
+  interface OfTokens extends NameEvent.Listener {}
+
+  /**
+   * Reports other metadata or a raised epoch of the same owner. The holder of a lease learns of the
+   * latter as of an update.
+   */
+  void changedClaim(Claim before, Claim now, Predicate<Claim> isLeased) {
+    if (!before.owner().equals(now.owner())) {
+      return;
+    }
+    boolean isRaised = before.epoch() != now.epoch();
+    boolean isUpdate =
+        !before.metadata().equals(now.metadata()) || (isRaised && isLeased.test(now));
+    if (isRaised || isUpdate) {
       var event = new NameEvent.Registered(now.name(), now.owner());
       forEachListener(
           now.name(),
           listener -> {
-            if (listener instanceof UpdateListener.Separate updates) {
+            if (isUpdate && listener instanceof UpdateListener.Separate updates) {
               deliver(it -> updates.onUpdate(it.name()), event);
-            } else if (listener instanceof UpdateListener) {
+            } else if ((isUpdate && listener instanceof UpdateListener)
+                || listener instanceof OfTokens) {
               deliver(listener, event);
             }
           });

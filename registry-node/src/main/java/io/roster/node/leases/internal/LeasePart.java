@@ -40,6 +40,7 @@ import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.ClientLeases;
 import io.roster.node.leases.internal.protocol.LeaseResources;
 import io.roster.node.leases.wire.LeaseCodec;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.LeasedNames;
@@ -361,6 +362,17 @@ final class LeasePart {
             }
           });
       return Optional.of(process);
+    }
+
+    @Override
+    public long epochOf(ProcessName name, Pid process) {
+      return table
+          .replica()
+          .table
+          .claimOf(name.value(), process.node())
+          .filter(claim -> claim.owner().equals(process))
+          .map(Claim::epoch)
+          .orElse(0L);
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.Optional;
  * and {@code reRegister}. Claims are ordered by their own fields only, so every node picks the same
  * winner.
  *
- * @param epoch a fencing token that increases when the owner changes
+ * @param epoch a fencing token that increases when the owner changes, and can also after a heal
  * @param since the hybrid time at which the tenure started
  * @param replaces the registration that this one deliberately replaced
  * @param metadata supplied by the owner; at most {@value #METADATA_CHARS_MAX} characters

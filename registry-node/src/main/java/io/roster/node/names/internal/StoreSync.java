@@ -4,6 +4,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Registered;
+import io.roster.node.names.internal.conflict.Epochs;
 import io.roster.node.names.internal.table.ClaimRow;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,9 +42,6 @@ final class StoreSync {
   private static final int REPAIRS_MAX = 100;
   private static final long PAUSE_NANOS = 500_000_000L;
   private static final int RELEASE_ATTEMPTS_MAX = 60;
-
-  /** As in {@link Claim#first}. */
-  private static final long EPOCHS_PER_MILLI = 1_000;
 
   private final TableState state;
   private final int inFlightMax;
@@ -302,7 +300,7 @@ final class StoreSync {
         }
       }
       case StoreAnswer.Ended(RegistrationId _, long epoch) -> {
-        state.hold(current.withEpoch(Math.max(current.epoch(), epoch + 1)));
+        state.hold(state.index.table.raised(current, Math.max(current.epoch(), epoch + 1)));
         writeBack(claim.name(), over);
       }
       case StoreAnswer.Taken(Claim holder) -> takenBy(holder, current);
@@ -314,13 +312,11 @@ final class StoreSync {
     }
   }
 
-  /**
-   * A lease's former host raises the epoch too, until it learns of the adoption. That takes small
-   * steps, while another holder's epoch starts at a later millisecond.
-   */
+  /** A lease's former host raises the epoch too, until it learns of the adoption. */
   private boolean isRaisedByFormerHost(Claim current, Claim stored) {
-    return current.epoch() > state.index.table.tokenOf(current)
-        && current.epoch() / EPOCHS_PER_MILLI == stored.epoch() / EPOCHS_PER_MILLI;
+    return state.index.table.reservations.of(current.name().value()).isPresent()
+        && current.epoch() > state.index.table.tokenOf(current)
+        && !Epochs.hasPassedAnotherGrant(current.epoch(), stored.epoch());
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.roster.testkit.histories;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,10 @@ final class Agent {
   private final ClusterRun run;
   private final RosterNode node;
   private final GlobalNames names;
+
+  /** The owners that watch their token of a name. Confined to the listeners. */
+  private final SetMultimap<String, Pid> watched = HashMultimap.create();
+
   private final Fact.Node place;
   private final NameJournal journal;
   private final Pid process;
@@ -222,13 +229,16 @@ final class Agent {
     learnToken(name);
   }
 
-  /** An owner reads its token whenever it is notified, and never polls. */
+  /** Each owner on this node watches its token, and never polls. */
   private void learnToken(String name) {
     names
-        .claim(name)
-        .filter(claim -> claim.owner().node().equals(node.id()))
+        .whereis(name)
+        .filter(owner -> owner.node().equals(node.id()) && watched.put(name, owner))
         .ifPresent(
-            claim -> journal.add(new Fact.Told(name, new Owner(claim.owner(), claim.epoch()))));
+            owner -> {
+              LongConsumer told = it -> journal.add(new Fact.Told(name, new Owner(owner, it)));
+              var _ = names.watchToken(name, owner, token -> token.ifPresent(told));
+            });
   }
 
   /**

@@ -17,6 +17,7 @@ import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.conflict.Epochs;
 import io.roster.node.names.internal.table.NameSet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -218,15 +219,25 @@ final class LeaseNames {
     ProcessName name = held.name();
     if (held.metadata().equals(metadata)) {
       // Only a new grant outlasts a release on the other side of a split.
-      writer.grant(name, held.token(), held.since(), metadata);
-      writer.replyGranted(held.token(), reply);
+      grantAgain(held, metadata, reply);
     } else if (admit(name, metadata, reply)) {
       register(
           name, metadata, new Mode.Update(), it -> updated(name, metadata, it.result(), reply));
     }
   }
 
-  /** Like a registration, an update changes the claim and then the record. The token stays. */
+  /** The token stays, unless the name has had a rival with a higher one. A lock would be lost. */
+  private void grantAgain(
+      LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
+    long epoch = resources.epochOf(held.name(), process);
+    boolean isRaised =
+        !Claim.isLock(held.name()) && Epochs.hasPassedAnotherGrant(held.token(), epoch);
+    long token = isRaised ? epoch : held.token();
+    writer.grant(held.name(), token, held.since(), metadata);
+    writer.replyGranted(token, reply);
+  }
+
+  /** Like a registration, an update changes the claim and then the record. */
   private void updated(
       ProcessName name,
       Map<String, String> metadata,
@@ -236,8 +247,7 @@ final class LeaseNames {
     if (held == null || !isClaimed(name)) {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (result instanceof Registration.Registered) {
-      writer.grant(name, held.token(), held.since(), metadata);
-      writer.replyGranted(held.token(), reply);
+      grantAgain(held, metadata, reply);
     } else {
       reply.accept(
           result instanceof Registration.Refused(_, String why)

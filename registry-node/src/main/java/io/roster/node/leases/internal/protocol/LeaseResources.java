@@ -14,6 +14,11 @@ public interface LeaseResources {
   /** Who waits for which name. It may lag behind {@link ClientLeaseEffect.ToLines}. */
   LineTable lines();
 
+  /** The epoch with which {@code process} claims the name, or zero. */
+  default long epochOf(ProcessName name, Pid process) {
+    return 0;
+  }
+
   /** Why the cluster has no room for another lease. */
   default Optional<String> refusalOfLease() {
     return Optional.empty();

@@ -4,10 +4,12 @@ import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
+import com.google.common.primitives.Longs;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * removing them takes time.
  */
 public final class ClaimTable implements RowTable {
+
+  private static final String GRANTED_TOKEN = "granted-token";
 
   private final RowMap rows;
 
@@ -124,13 +128,45 @@ public final class ClaimTable implements RowTable {
         .orElse(null);
   }
 
-  /** The fencing token of a claim's holder. A lease keeps it when a failover raises the epoch. */
+  /**
+   * The fencing token of a claim's holder. A lease keeps it when a failover raises the epoch, and
+   * the holder of a lock whenever that is {@linkplain #raised raised}.
+   */
   public long tokenOf(Claim claim) {
-    return reservations
-        .of(claim.name().value())
-        .filter(it -> it.since() == claim.since())
-        .orElse(claim)
-        .epoch();
+    Optional<Claim> reserved =
+        reservations.of(claim.name().value()).filter(it -> it.since() == claim.since());
+    if (reserved.isPresent() || !Claim.isLock(claim.name())) {
+      return reserved.orElse(claim).epoch();
+    }
+    Long granted = Longs.tryParse(claim.metadata().getOrDefault(GRANTED_TOKEN, ""));
+    return granted == null ? claim.epoch() : granted;
+  }
+
+  /**
+   * The claim with a higher epoch. That of a lock rises only if nobody else has had a higher token,
+   * so its holder's token stays valid. The metadata tells it to the other nodes.
+   */
+  public Claim raised(Claim claim, long epoch) {
+    Claim raised = claim.withEpoch(epoch);
+    if (epoch == claim.epoch()
+        || !Claim.isLock(claim.name())
+        || reservations.of(claim.name().value()).isPresent()) {
+      return raised;
+    }
+    var metadata = new HashMap<>(claim.metadata());
+    metadata.putIfAbsent(GRANTED_TOKEN, Long.toString(claim.epoch()));
+    try {
+      return new Claim(
+          claim.name(),
+          epoch,
+          claim.since(),
+          claim.owner(),
+          claim.id(),
+          claim.replaces(),
+          metadata);
+    } catch (IllegalArgumentException tooLong) {
+      return raised; // a program has registered the name itself, so its token follows the epoch
+    }
   }
 
   /** The claim of a process of {@code node}, even if lookups show another. */
