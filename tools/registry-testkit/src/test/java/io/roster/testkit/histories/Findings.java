@@ -4,7 +4,6 @@ import io.roster.testkit.histories.NameChecker.Violation;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,18 +13,11 @@ public final class Findings {
   private static final Logger LOG = LoggerFactory.getLogger(Findings.class);
   private static final int SEEDS_SHOWN = 10;
 
-  /** The rules that both engines keep. */
-  private static final Set<Rule> JUDGED =
-      Set.of(Rule.NOTHING_INVENTED, Rule.ONE_OWNER, Rule.EVENTS_FOLLOW_LOOKUPS, Rule.TOKENS_GROW);
-
   private final Map<Rule, SequencedSet<Long>> seeds = new EnumMap<>(Rule.class);
   private final Map<Rule, String> examples = new EnumMap<>(Rule.class);
 
   public void judge(long seed, NameJournal journal, String howToRepeat) {
     for (Violation it : NameChecker.check(journal.facts())) {
-      if (!JUDGED.contains(it.rule())) {
-        continue;
-      }
       seeds.computeIfAbsent(it.rule(), _ -> new TreeSet<>()).add(seed);
       examples.computeIfAbsent(
           it.rule(),
