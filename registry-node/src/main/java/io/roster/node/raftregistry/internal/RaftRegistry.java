@@ -313,7 +313,7 @@ public final class RaftRegistry implements NameEngine {
         shown.explainEnd(before, latest);
       }
       if (now != null) {
-        tenures.granted(now.owner());
+        var _ = tenures.endIfLate(now.owner()); // the process of a lease
       }
       if (before != null && (now == null || now.epoch() != before.epoch())) {
         names.contests.ownerChanged(name);
@@ -322,7 +322,7 @@ public final class RaftRegistry implements NameEngine {
 
     @Override
     public boolean isUndone(ProcessName name, Pid owner) {
-      return names.isUndoing(name, owner);
+      return tenures.endIfLate(owner) || names.isUndoing(name, owner);
     }
 
     @Override

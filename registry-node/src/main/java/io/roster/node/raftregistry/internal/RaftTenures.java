@@ -190,11 +190,13 @@ final class RaftTenures {
     }
   }
 
-  /** A command of a lost tenure can still be applied. */
-  void granted(Pid owner) {
-    if (own == null && owner.node().equals(parts.self())) {
+  /** A grant of a lost tenure can still arrive. Returns whether it is one, and ends its owner. */
+  boolean endIfLate(Pid owner) {
+    boolean isLate = own == null && owner.node().equals(parts.self());
+    if (isLate) {
       toQuorum(new NamesEffect.EndOwners(Set.of(owner)));
     }
+    return isLate;
   }
 
   private void toQuorum(NamesEffect effect) {

@@ -75,7 +75,7 @@ public final class RegistryData {
   public interface Observer {
     default void nameChanged(ProcessName name, @Nullable Packed before, @Nullable Packed now) {}
 
-    /** Whether to leave out a grant, because the command that undoes it is under way. */
+    /** Whether to leave out the grant for a process, because a later change will undo it. */
     default boolean isUndone(ProcessName name, Pid owner) {
       return false;
     }
@@ -162,7 +162,7 @@ public final class RegistryData {
       }
       case TenureEnded(NodeId node) ->
           requireNonNull(tenures.remove(node)).owners.values().forEach(this::freeAll);
-      case NameSetTo it when observer.isUndone(it.name(), it.owner()) -> set(it.name(), null);
+      case NameSetTo it when it.token() == 0 && observer.isUndone(it.name(), it.owner()) -> set(it.name(), null);
       case NameSetTo it -> put(it);
       case NameFreed(ProcessName name) -> set(name, null);
       case OwnerExited(Pid pid) -> namesOf(pid).ifPresent(this::freeAll);
