@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
@@ -283,14 +285,23 @@ final class ClusterRun implements AutoCloseable {
     }
   }
 
+  /** The last processes may still be ending, so each attempt reads the node's names again. */
   private void awaitWatches() {
-    Map<String, Pid> owners =
-        cluster.node().names().streamClaims().collect(toMap(it -> it.name().value(), Claim::owner));
     await()
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
-            () -> watches.forEach(it -> assertThat(it.owners).as("a watch").isEqualTo(owners)));
+            () -> {
+              Map<String, Pid> owners =
+                  cluster
+                      .node()
+                      .names()
+                      .streamClaims()
+                      .collect(toMap(it -> it.name().value(), Claim::owner));
+              for (ClientWatch watch : watches) {
+                assertThat(Maps.difference(watch.owners, owners)).matches(MapDifference::areEqual);
+              }
+            });
   }
 
   private <T> List<T> shuffled(List<T> all) {

@@ -162,7 +162,8 @@ public final class RegistryData {
       }
       case TenureEnded(NodeId node) ->
           requireNonNull(tenures.remove(node)).owners.values().forEach(this::freeAll);
-      case NameSetTo it when it.token() == 0 && observer.isUndone(it.name(), it.owner()) -> set(it.name(), null);
+      case NameSetTo it when it.token() == 0 && observer.isUndone(it.name(), it.owner()) ->
+          set(it.name(), null);
       case NameSetTo it -> put(it);
       case NameFreed(ProcessName name) -> set(name, null);
       case OwnerExited(Pid pid) -> namesOf(pid).ifPresent(this::freeAll);
