@@ -158,7 +158,7 @@ final class OwnerExits implements ExitHook {
             all.forEach(it -> hurry(it.name()));
         case NamesInput.Received(_, NamesMessage.Contest(var all)) ->
             all.forEach(it -> hurry(it.claim().name()));
-        case NamesInput.Received(_, NamesMessage.Confirm it) when it.question() < 0 -> {
+        case NamesInput.Received(_, NamesMessage.Confirm it) when it.isAboutNode() -> {
           return; // It asks about all exits so far, and the peer repeats it.
         }
         default -> {}

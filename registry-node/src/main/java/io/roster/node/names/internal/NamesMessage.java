@@ -105,10 +105,22 @@ public sealed interface NamesMessage {
   /** The bytes of names that the sender's heap can hold. Sent each second. */
   record Budget(long limitBytes) implements OfLog {}
 
-  /** Asks whether an owner on the receiver still runs. There is no reply if it does not. */
-  record Confirm(long question, Registered claim) implements OfLog {}
+  /**
+   * Asks whether an owner on the receiver still runs. There is no reply if it does not.
+   *
+   * @param question a negative one asks whether the log has all exits of the receiver so far
+   */
+  record Confirm(long question, Registered claim) implements OfLog {
+    public boolean isAboutNode() {
+      return question < 0;
+    }
+  }
 
-  record Confirmed(long question, Registered claim) implements OfLog {}
+  record Confirmed(long question, Registered claim) implements OfLog {
+    public boolean isAboutNode() {
+      return question < 0;
+    }
+  }
 
   sealed interface LineChange {}
 

@@ -63,10 +63,6 @@ final class PeerConfirmations {
     this.onShown = onShown;
   }
 
-  static boolean isAboutNode(long question) {
-    return question < 0;
-  }
-
   boolean isHidden(NodeId node) {
     return questions.containsKey(node);
   }

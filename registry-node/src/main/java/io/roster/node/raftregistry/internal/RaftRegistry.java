@@ -152,11 +152,9 @@ public final class RaftRegistry implements NameEngine {
       case NamesInput.Unregister(long request, var name, Pid pid) ->
           names.unregister(request, name, pid);
       case NamesInput.Exited(Pid pid) -> names.exited(pid);
-      case NamesInput.Received(NodeId from, NamesMessage.Confirm it)
-          when PeerConfirmations.isAboutNode(it.question()) ->
+      case NamesInput.Received(NodeId from, NamesMessage.Confirm it) when it.isAboutNode() ->
           peers.asked(from, it);
-      case NamesInput.Received(NodeId from, NamesMessage.Confirmed it)
-          when PeerConfirmations.isAboutNode(it.question()) ->
+      case NamesInput.Received(NodeId from, NamesMessage.Confirmed it) when it.isAboutNode() ->
           peers.confirmed(from, it);
       case NamesInput.Received(NodeId from, NamesMessage.Confirm question) ->
           names.contests.asked(from, question);
