@@ -5,8 +5,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -65,17 +63,6 @@ public final class AbruptFaults {
   /** Runs a task that does not block, by the clock of the protocols. */
   public void after(Duration delay, Runnable task) {
     var _ = loop.protocolTime.after(delay, () -> loop.execute(task));
-  }
-
-  /** The protocols of all nodes stand still meanwhile. */
-  public <T> T whileBusy(Supplier<T> action) {
-    var done = new CompletableFuture<Boolean>();
-    loop.execute(done::join);
-    try {
-      return action.get();
-    } finally {
-      done.complete(true);
-    }
   }
 
   public void skip(Duration duration) {

@@ -141,7 +141,7 @@ final class ClusterRun implements AutoCloseable {
     assertThat(failures).as("exceptions of the API").isEmpty();
   }
 
-  void reachSetting() {
+  private void reachSetting() {
     if (setting == Setting.TURNED_ON) {
       for (String node : order.subList(1, order.size())) {
         round("restart with voters " + node, () -> restart(List.of(node), true));
