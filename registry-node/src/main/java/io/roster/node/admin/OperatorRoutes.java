@@ -7,6 +7,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.Waits;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.admin.internal.CallTimeout;
@@ -149,7 +150,9 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
       if (log.isPending()) {
         done.put("version", log.finish(gone(request)));
       }
-      if (done.isEmpty()) {
+      if (done.isEmpty() && parts.logVersion().isPresent() && !admin.standIn().isActive()) {
+        done.put("version", ClusterFeature.NEWEST); // The reply to an earlier try may be lost.
+      } else if (done.isEmpty()) {
         admin.standIn().finish();
       }
       done.put("finishing", true);

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.log.internal.file.DiskFolder;
@@ -96,6 +97,22 @@ class QuorumOperationsIT {
               assertThat(metric(a, "roster_quorum_held")).isEqualTo(1);
               assertThat(metric(a, "roster_quorum_voters_reachable")).isEqualTo(2);
             });
+  }
+
+  @Test
+  void a_new_cluster_asks_for_no_upgrade_and_a_repeated_finish_succeeds() throws Exception {
+    var a = nodes.launch(A);
+    var seed = HostPort.of(a.gossipAddress());
+    var _ = nodes.launch(NodeOptions.loopback("b", seed).withQuorum("a", "b", "c"));
+
+    eventually().until(() -> run(a, "finish-upgrade"), it -> it.contains("no vote of [c]"));
+    assertThat(run(a, "doctor")).containsPattern("version +ok").doesNotContain("finish-upgrade");
+
+    var _ = nodes.launch(NodeOptions.loopback("c", seed).withQuorum("a", "b", "c"));
+
+    String newest = "the cluster has version " + ClusterFeature.NEWEST;
+    eventually().until(() -> run(a, "doctor"), it -> it.contains(newest));
+    assertThat(run(a, "finish-upgrade")).startsWith(newest).doesNotContain("exit");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.raftregistry.internal.LogVersion;
 import io.roster.node.raftregistry.internal.format.RegistryDecision;
 import java.util.List;
@@ -38,6 +39,8 @@ public record VersionUpgrade(NodeParts parts) {
       detail += ", and refuses the older nodes " + refused + "; start the newer Roster on them";
     } else if (oldest < ClusterFeature.NEWEST) {
       detail += ", and some nodes are not upgraded yet";
+    } else if (isPending() && awaitsVoter()) {
+      detail += ", and keeps it while a voter is missing";
     } else if (isPending()) {
       detail =
           Doctor.WARNING
@@ -45,6 +48,12 @@ public record VersionUpgrade(NodeParts parts) {
               + ", so it can be rolled back; run 'roster finish-upgrade' once all nodes are upgraded and you need no rollback";
     }
     return new NodeView.Check("version", refused.isEmpty(), detail);
+  }
+
+  /** A new cluster also does, and needs no operator afterwards. */
+  private boolean awaitsVoter() {
+    return parts.logStatus().orElseThrow().voters().stream()
+        .anyMatch(it -> it.role() != LogStatus.Role.VOTING);
   }
 
   private static int versionOf(Member member) {
