@@ -58,7 +58,8 @@ class DoctorTest {
       LogStatus.Role role, String trouble, boolean lacksDirectory, boolean ok, String detail) {
     var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory, false);
     var status =
-        new LogStatus(Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty());
+        new LogStatus(
+            Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty(), false);
 
     var checks = Doctor.examineLog(status);
 
@@ -74,7 +75,8 @@ class DoctorTest {
   void a_voter_whose_state_differs_fails_a_check(LogStatus.Role role, String detail) {
     var seat = new LogStatus.Seat(new NodeName("b"), role, 0, "", false, true);
     var status =
-        new LogStatus(Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty());
+        new LogStatus(
+            Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty(), false);
 
     assertThat(Doctor.examineLog(status))
         .filteredOn(it -> !it.ok())

@@ -2,8 +2,10 @@ package io.roster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeName;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import io.roster.node.raftregistry.internal.handover.Handover;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +19,7 @@ class ClusterVersionTest {
       var _ = cluster.addNode(withVoters("d"));
       assertNewestVersion(cluster);
 
-      cluster.restartAll();
+      cluster.restartAll(() -> {});
       assertNewestVersion(cluster);
     }
   }
@@ -35,13 +37,33 @@ class ClusterVersionTest {
     }
   }
 
+  /** The two empty voters meet first, and so see what looks like a first start. */
+  @Test
+  void a_log_that_is_founded_again_keeps_the_version_of_its_copy() {
+    try (var cluster = TestCluster.start(List.of(withVoters("a"), withVoters("b")))) {
+      cluster.restartAll(() -> {});
+      var _ = cluster.addNode(withVoters("c"));
+      cluster.advance(Duration.ofSeconds(10));
+      assertVersion(cluster, RegistryFormat.FIRST_VERSION);
+
+      cluster.restartAll(() -> cluster.disks.keySet().retainAll(List.of(new NodeName("c"))));
+      cluster.advance(Duration.ofSeconds(30));
+
+      assertVersion(cluster, RegistryFormat.FIRST_VERSION);
+    }
+  }
+
   private static NodeOptions withVoters(String name) {
     return NodeOptions.loopback(name).withQuorum("a", "b", "c");
   }
 
   private static void assertNewestVersion(TestCluster cluster) {
+    assertVersion(cluster, ClusterFeature.NEWEST);
+  }
+
+  private static void assertVersion(TestCluster cluster, int version) {
     assertThat(cluster.nodes())
         .extracting(it -> Handover.of(it.system()).logVersion().orElseThrow().current())
-        .containsOnly(ClusterFeature.NEWEST);
+        .containsOnly(version);
   }
 }

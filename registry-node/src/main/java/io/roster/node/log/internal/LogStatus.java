@@ -13,12 +13,14 @@ import java.util.stream.Collectors;
  * @param voters all named voters, by name
  * @param copies for each present voter that has read its folder, whether its log has had a batch
  * @param refusal the {@link LogState#refusal} of the voter that this node follows
+ * @param isFoundedAgain whether that voter's log has replaced an earlier one
  */
 public record LogStatus(
     Optional<NodeName> leader,
     List<Seat> voters,
     Map<NodeName, Boolean> copies,
-    Optional<String> refusal) {
+    Optional<String> refusal,
+    boolean isFoundedAgain) {
 
   /** What a voter does for the log. */
   public enum Role {

@@ -124,8 +124,11 @@ public final class LogVersion {
     }
   }
 
+  /** Empty voters that meet before the one with a copy look like a first start for a moment. */
   void statusChanged(LogStatus status) {
-    if (status.isCertainlyUnused()) {
+    if (status.isFoundedAgain()) {
+      isNewLog = false;
+    } else if (status.isCertainlyUnused()) {
       isNewLog = true;
     }
   }

@@ -198,7 +198,11 @@ class FindingsTest {
         new LogStatus.Seat(new NodeName("b"), LogStatus.Role.JOINING, 0, "damaged", false, false);
     var log =
         new LogStatus(
-            Optional.of(new NodeName("a")), List.of(seat), Map.of(), refusal.lines().findAny());
+            Optional.of(new NodeName("a")),
+            List.of(seat),
+            Map.of(),
+            refusal.lines().findAny(),
+            false);
     var from =
         new Findings.Viewpoint(
             "a", "", QuorumHealth.OFF, Optional.of(log), Map.of(), List.of(), List.of());

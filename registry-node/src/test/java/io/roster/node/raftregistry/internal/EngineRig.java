@@ -141,7 +141,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public LogStatus status() {
-    return new LogStatus(Optional.empty(), List.of(), Map.of(), Optional.empty());
+    return new LogStatus(Optional.empty(), List.of(), Map.of(), Optional.empty(), false);
   }
 
   @Override

@@ -128,7 +128,7 @@ class LogVersionTest {
   private static LogStatus status(Role role, boolean isUsed) {
     var seat = new LogStatus.Seat(VOTER, role, 0, "", false, false);
     return new LogStatus(
-        Optional.of(VOTER), List.of(seat), Map.of(VOTER, isUsed), Optional.empty());
+        Optional.of(VOTER), List.of(seat), Map.of(VOTER, isUsed), Optional.empty(), false);
   }
 
   private static Member member(String name, MemberState state, int version) {

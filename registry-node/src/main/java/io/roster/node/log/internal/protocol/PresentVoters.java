@@ -109,7 +109,8 @@ public final class PresentVoters {
         source.flatMap(Status::leader),
         List.copyOf(seats),
         Map.copyOf(copies),
-        source.flatMap(Status::refusal));
+        source.flatMap(Status::refusal),
+        source.filter(it -> it.lineage().ids().size() > 1).isPresent());
   }
 
   private static LogStatus.Role role(Status voter, Optional<Status> source) {
