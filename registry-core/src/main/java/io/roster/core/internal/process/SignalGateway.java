@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.carrier.Carriers;
+import io.roster.core.internal.collection.RemoteExits;
 import io.roster.core.internal.hook.RemoteRouter;
 import io.roster.core.internal.process.Relations.Watcher;
 import io.roster.core.process.ProcessSystem;
@@ -137,7 +138,7 @@ public final class SignalGateway {
     // A server can fail a call, and keep running.
     Outgoing monitor = outgoing.get(down.ref());
     if (monitor != null && !(monitor.watcher instanceof Request it && !it.isWatch())) {
-      exits.add(from, down.reason());
+      noteExit(from, down.reason());
     }
     down(
         down.ref(),
@@ -200,9 +201,16 @@ public final class SignalGateway {
     system.aliases.request(alias).ifPresent(request -> request.serverEnded(alias, reason));
   }
 
+  /** A process that has moved keeps its names for a moment, and its messages are forwarded. */
+  private void noteExit(Pid pid, ExitReason reason) {
+    if (!(reason instanceof ExitReason.Moved)) {
+      exits.add(pid);
+    }
+  }
+
   private void acceptExit(ProcessCell cell, Signal.Exit exit) {
     if (exit.byLink()) {
-      exits.add(exit.from(), exit.reason());
+      noteExit(exit.from(), exit.reason());
       system.remoteLinks.forget(cell.pid(), exit.from());
       system.exits.linkBroken(cell, exit.from(), exit.reason());
     } else {

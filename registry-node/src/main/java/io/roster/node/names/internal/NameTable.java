@@ -152,6 +152,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state.awaited.hasWaiters = hasWaiters;
   }
 
+  /** A request need not ask the node of such an owner, which may be silent. */
+  public void followExits(Predicate<Claim> hasExited) {
+    state.hasExited = hasExited;
+  }
+
   /** An owner that still runs {@code grace} after the loss of a lock has survived that loss. */
   public void followLocks(LockOwners owners, Duration grace) {
     state.claimants.followLocks(owners, grace);

@@ -242,6 +242,8 @@ final class Registrations {
           take(attempt, restored(attempt, reserved, Optional.of(holder.id())));
       case Mode.Replace() -> replace(attempt, holder);
       case Mode.Supersede() when supersedes(attempt, holder) -> replace(attempt, holder);
+      case Mode.Unique _, Mode.Transfer _ when state.hasExited.test(holder) ->
+          retryWithout(attempt, holder);
       default -> verify(attempt, holder);
     }
   }

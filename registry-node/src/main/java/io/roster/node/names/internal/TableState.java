@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The state shared by the components of a {@link NameTable}. */
 final class TableState {
@@ -39,6 +40,9 @@ final class TableState {
 
   /** Writes the new epoch of a local claim to the store. */
   Consumer<ProcessName> onRaised = _ -> {};
+
+  /** Whether a link or monitor has reported the exit of a claim's owner. */
+  Predicate<Claim> hasExited = _ -> false;
 
   private long registrations;
   private long bulk;

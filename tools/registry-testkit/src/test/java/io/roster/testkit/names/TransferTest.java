@@ -71,6 +71,23 @@ class TransferTest {
   }
 
   @Test
+  void a_registration_does_not_wait_for_a_silent_node_if_the_owners_exit_is_known() {
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    var owner = a.spawn();
+    a.register(ORDERS, owner);
+    cluster.runFor(1_000);
+    a.linked.remove(b.id);
+    b.table.followExits(claim -> claim.owner().equals(owner));
+    var next = b.spawn();
+
+    long registration = b.register(ORDERS, next);
+    cluster.runFor(AT_ONCE_MILLIS);
+
+    assertThat(b.replies).containsEntry(registration, new Registration.Registered(ORDERS, next));
+  }
+
+  @Test
   void a_name_that_its_owner_released_a_moment_ago_is_not_transferred() {
     var a = cluster.on("a");
     var b = cluster.on("b");

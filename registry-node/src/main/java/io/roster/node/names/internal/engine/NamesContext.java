@@ -33,6 +33,7 @@ public final class NamesContext {
     writes = new SharedWrites(transport, part);
     table = new NameTable(transport.self(), resolver, part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system), SignalGateway.of(system).exits());
+    table.followExits(claim -> replica.hasExited(claim.name().value(), claim.owner()));
   }
 
   /** Call it before an engine starts. */

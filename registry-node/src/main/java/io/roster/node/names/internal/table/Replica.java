@@ -3,7 +3,7 @@ package io.roster.node.names.internal.table;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.RemoteExits;
+import io.roster.core.internal.collection.RemoteExits;
 import io.roster.node.names.claim.Claim;
 import java.util.Comparator;
 import java.util.Iterator;

@@ -1,7 +1,6 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.collection;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.signal.ExitReason;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -21,11 +20,7 @@ public final class RemoteExits {
 
   private volatile Map<Pid, Long> old = Map.of();
 
-  /** A process that has moved keeps its names for a moment, and its messages are forwarded. */
-  synchronized void add(Pid pid, ExitReason reason) {
-    if (reason instanceof ExitReason.Moved) {
-      return;
-    }
+  public synchronized void add(Pid pid) {
     if (young.size() >= WORDS_MAX) {
       old = young; // first, because readers look at the young ones first
       young = new ConcurrentHashMap<>();

@@ -1,11 +1,10 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
-import io.roster.core.signal.ExitReason;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -16,10 +15,9 @@ class RemoteExitsTest {
   private final RemoteExits exits = new RemoteExits();
 
   @Test
-  void it_has_exactly_the_processes_that_have_exited_and_not_moved() {
-    exits.add(pid(63), ExitReason.killed());
-    exits.add(pid(64), new ExitReason.NoConnection(new NodeName("b")));
-    exits.add(pid(65), new ExitReason.Moved(pid(66)));
+  void it_has_exactly_the_processes_that_have_exited() {
+    exits.add(pid(63));
+    exits.add(pid(64));
 
     assertThat(LongStream.range(0, 200).filter(it -> exits.contains(pid(it))))
         .containsExactly(63L, 64L);
@@ -30,7 +28,7 @@ class RemoteExitsTest {
   void it_keeps_the_latest_exits_and_forgets_the_oldest() {
     long last = 2L * RemoteExits.WORDS_MAX;
 
-    LongStream.rangeClosed(0, last).forEach(it -> exits.add(pid(64 * it), ExitReason.normal()));
+    LongStream.rangeClosed(0, last).forEach(it -> exits.add(pid(64 * it)));
 
     assertThat(LongStream.rangeClosed(last - RemoteExits.WORDS_MAX, last))
         .allMatch(it -> exits.contains(pid(64 * it)));
