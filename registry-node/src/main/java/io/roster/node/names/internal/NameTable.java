@@ -152,7 +152,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state.awaited.hasWaiters = hasWaiters;
   }
 
-  /** A request need not ask the node of such an owner, which may be silent. */
+  /** Tells whether a link or monitor has reported the exit of a claim's owner. */
   public void followExits(Predicate<Claim> hasExited) {
     state.hasExited = hasExited;
   }

@@ -130,7 +130,7 @@ final class Registrations {
           timedOut(attempt);
         } else if (attempt.phase == Phase.PAUSING && state.nowNanos - attempt.untilNanos >= 0) {
           decide(attempt);
-        } else if (attempt.takesSilenceForOwner() && state.nowNanos - attempt.untilNanos >= 0) {
+        } else if (takesSilenceForOwner(attempt) && state.nowNanos - attempt.untilNanos >= 0) {
           // The queued attempts would each wait as long for the same result.
           var holder = attempt.verifying.orElseThrow();
           confirmed(attempt, holder);
@@ -147,9 +147,20 @@ final class Registrations {
     }
   }
 
+  /**
+   * A lease ends if its name is taken, so it needs the word of the owner's node. An owner whose
+   * exit is known is not returned either. Its name stays taken, because lookups need its release
+   * first.
+   */
+  private boolean takesSilenceForOwner(Attempt attempt) {
+    return attempt.phase == Phase.VERIFYING
+        && !(attempt.request.mode() instanceof Mode.Restore)
+        && attempt.verifying.filter(state.hasExited).isEmpty();
+  }
+
   private void timedOut(Attempt attempt) {
     var holder = attempt.verifying;
-    boolean held = attempt.takesSilenceForOwner() && holder.isPresent();
+    boolean held = takesSilenceForOwner(attempt) && holder.isPresent();
     finish(attempt, held ? attempt.taken(holder.get()) : attempt.timedOut());
   }
 
@@ -242,8 +253,6 @@ final class Registrations {
           take(attempt, restored(attempt, reserved, Optional.of(holder.id())));
       case Mode.Replace() -> replace(attempt, holder);
       case Mode.Supersede() when supersedes(attempt, holder) -> replace(attempt, holder);
-      case Mode.Unique _, Mode.Transfer _ when state.hasExited.test(holder) ->
-          retryWithout(attempt, holder);
       default -> verify(attempt, holder);
     }
   }
@@ -525,11 +534,6 @@ final class Registrations {
       this.request = request;
       this.name = request.name();
       this.id = id;
-    }
-
-    /** A lease ends if its name is taken, so it needs the word of the owner's node. */
-    boolean takesSilenceForOwner() {
-      return phase == Phase.VERIFYING && !(request.mode() instanceof Mode.Restore);
     }
 
     boolean announces(RegistrationId replaced) {

@@ -71,7 +71,7 @@ class TransferTest {
   }
 
   @Test
-  void a_registration_does_not_wait_for_a_silent_node_if_the_owners_exit_is_known() {
+  void a_silent_node_does_not_confirm_an_owner_whose_exit_is_known() {
     var a = cluster.on("a");
     var b = cluster.on("b");
     var owner = a.spawn();
@@ -79,12 +79,11 @@ class TransferTest {
     cluster.runFor(1_000);
     a.linked.remove(b.id);
     b.table.followExits(claim -> claim.owner().equals(owner));
-    var next = b.spawn();
 
-    long registration = b.register(ORDERS, next);
-    cluster.runFor(AT_ONCE_MILLIS);
+    long registration = b.register(ORDERS, b.spawn());
+    cluster.runUntil("replied", () -> b.replies.containsKey(registration));
 
-    assertThat(b.replies).containsEntry(registration, new Registration.Registered(ORDERS, next));
+    assertThat(b.replies.get(registration)).isInstanceOf(Registration.Refused.class);
   }
 
   @Test
