@@ -10,6 +10,7 @@ import io.roster.testkit.sim.SeedRange;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>A seed fixes the steps and faults, but not the order of threads. So a failure can need several
  * runs, and the load of the other seeds of its cluster.
  */
+@Tag("slow")
 class HistoriesScheduleTest {
   private static final int SEEDS_PER_CLUSTER = 100;
 
