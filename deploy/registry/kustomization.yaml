@@ -22,9 +22,20 @@ patches:
         updateStrategy: {type: OnDelete}
         template:
           spec:
+            # The loss of a machine with two voters would stop all grants, so this needs three machines.
+            affinity:
+              podAntiAffinity:
+                requiredDuringSchedulingIgnoredDuringExecution:
+                  - topologyKey: kubernetes.io/hostname
+                    labelSelector:
+                      matchLabels:
+                        app.kubernetes.io/name: roster
             containers:
               - name: roster
                 args: [node, --wait-for-quorum]
+                # The disruption budget counts ready pods. A voter that cannot vote, as with a full disk, must not be one.
+                readinessProbe:
+                  httpGet: {path: "/health/ready?voting=1", port: admin, scheme: HTTPS}
                 env:
                   - {name: ROSTER_QUORUM_VOTERS, value: "roster-0,roster-1,roster-2"}
                   # The prefixes of the names and locks that clients with a certificate may own.

@@ -229,6 +229,20 @@ class KubernetesIT {
         .contains("podManagementPolicy: Parallel", "updateStrategy: {type: OnDelete}");
   }
 
+  @Test
+  void neither_an_eviction_nor_a_lost_machine_takes_a_second_voter() throws IOException {
+    var yaml = new YAMLMapper();
+    var overlay = yaml.readTree(Files.readString(Path.of("registry/kustomization.yaml")));
+    var patch = yaml.readTree(overlay.at("/patches/0/patch").asText());
+    var apart = patch.findPath("requiredDuringSchedulingIgnoredDuringExecution").path(0);
+
+    assertThat(patch.findPath("readinessProbe").at("/httpGet/path").asText())
+        .isEqualTo("/health/ready?voting=1");
+    assertThat(apart.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
+    assertThat(apart.at("/labelSelector/matchLabels"))
+        .isEqualTo(yaml.valueToTree(set.getSpec().getTemplate().getMetadata().getLabels()));
+  }
+
   private NodeOptions options(Map<String, Object> flags) {
     return new NodeEnvironment(root).read(variables(), flags);
   }

@@ -21,7 +21,11 @@ class ScriptsIT {
       """
       platform() {
         for word; do case $word in a | b | down | late) name=$word ;; esac; done
-        if [[ $* != *'healthcheck --voting' ]]; then
+        if [[ $* == *daemon-reload ]]; then
+          : >$name.reloaded
+        elif [[ $* == *'systemctl restart'* ]] && ! rm $name.reloaded; then
+          echo "old unit on $name" >>log
+        elif [[ $* != *'healthcheck --voting' ]]; then
           echo "restart $name" >>log; : >$name
         elif [ -e $name ]; then
           rm $name; false
