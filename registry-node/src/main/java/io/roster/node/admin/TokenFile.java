@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import io.roster.net.internal.PrivateFiles;
 import io.roster.node.config.internal.IpAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,7 +9,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -128,11 +128,7 @@ public final class TokenFile implements AutoCloseable {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
       }
       Files.writeString(fresh, token + "\n");
-      Files.move(
-          fresh,
-          folder.resolve(name),
-          StandardCopyOption.ATOMIC_MOVE,
-          StandardCopyOption.REPLACE_EXISTING);
+      PrivateFiles.rename(fresh, folder.resolve(name));
     } finally {
       Files.deleteIfExists(fresh);
     }

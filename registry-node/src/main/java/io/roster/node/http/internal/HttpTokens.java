@@ -78,7 +78,8 @@ public final class HttpTokens {
         file,
         (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + line + "\n",
         StandardOpenOption.CREATE,
-        StandardOpenOption.APPEND);
+        StandardOpenOption.APPEND,
+        StandardOpenOption.SYNC);
     return token;
   }
 

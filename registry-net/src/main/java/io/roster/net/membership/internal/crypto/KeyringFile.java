@@ -33,7 +33,7 @@ public record KeyringFile(Path file) {
   /** Replaces the file atomically and returns whether that succeeded. */
   boolean write(Keyring keyring) {
     try {
-      Files.createDirectories(file.toAbsolutePath().getParent());
+      PrivateFiles.createFolders(PrivateFiles.folderOf(file));
       String text = keyring.keys().stream().map(it -> it.encoded() + "\n").collect(joining());
       PrivateFiles.replace(file, text.getBytes(UTF_8));
       return true;

@@ -1,9 +1,9 @@
 package io.roster.node.cli.internal.workers;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.gson.JsonElement;
+import io.roster.net.internal.PrivateFiles;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.console.AdminClient;
@@ -105,8 +105,7 @@ public final class ExportCommand implements RosterCommand {
         out.write(worker.get());
       }
       out.end();
-      channel.force(true);
-      Files.move(partial, file, ATOMIC_MOVE);
+      PrivateFiles.rename(partial, file);
       return tally;
     } catch (IOException e) {
       throw CommandFailure.failed(file + " was not written: " + ExportTally.reason(e));

@@ -18,7 +18,6 @@ import io.roster.proto.memory.wire.MemoryDeclaration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +172,7 @@ public final class WorkersFile {
     Path aside = file.resolveSibling(file.getFileName() + ".unread");
     LOG.warn("{}: expected {}, got: {}; moving it to {}", file, expected, got, aside.getFileName());
     try {
-      Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
+      PrivateFiles.rename(file, aside);
     } catch (IOException e) {
       LOG.warn("cannot move {}: {}", file, e.toString());
     }
