@@ -58,6 +58,9 @@ public final class Lease implements AutoCloseable {
   /** The delay before a renewal or revocation is repeated, by then often through another node. */
   private static final Duration REPEAT = Duration.ofMillis(250);
 
+  /** Further requests behind an earlier one for their name fail. */
+  private static final int QUEUED_MAX = 65_536;
+
   private final RegistryCalls calls;
   private final Ticker ticker;
   private final Duration ttl;
@@ -74,6 +77,11 @@ public final class Lease implements AutoCloseable {
 
   /** The pending requests that wait for a lock, and its name. */
   private final Map<Attempts, String> waits = new ConcurrentHashMap<>();
+
+  /** The latest request for each name, until it has a result. */
+  private final Map<String, CompletableFuture<RegistryReply>> latest = new ConcurrentHashMap<>();
+
+  private final AtomicInteger queued = new AtomicInteger();
 
   /** Completes after {@link #ended}, when a node has confirmed the end or the client gives up. */
   private final CompletableFuture<Boolean> revoked = new CompletableFuture<>();
@@ -145,24 +153,25 @@ public final class Lease implements AutoCloseable {
 
   /** Reads the metadata again for each attempt. */
   boolean register(String name, Supplier<Map<String, String>> metadata, Duration wait) {
-    return await("register " + name, acquire(name, false, metadata, wait)) instanceof Granted;
+    var reply = inTurn(name, () -> acquire(name, false, metadata, wait));
+    return await("register " + name, reply) instanceof Granted;
   }
 
   /**
-   * Like {@link #register}, but does not wait. Dependent stages must not block. Requests that
-   * overlap may take effect in any order.
+   * Like {@link #register}, but does not wait. Dependent stages must not block. The requests of
+   * this lease for one name apply in their order.
    */
   public CompletableFuture<Boolean> registerAsync(String name, Map<String, String> metadata) {
     var copy = Map.copyOf(metadata);
     // In a node, the reply comes on the thread that serves the leases of all clients.
     Executor stages = calls.isInNode ? Thread::startVirtualThread : Runnable::run;
-    return acquire(name, false, () -> copy, Duration.ZERO)
+    return inTurn(name, () -> acquire(name, false, () -> copy, Duration.ZERO))
         .thenApplyAsync(reply -> checked("register " + name, reply) instanceof Granted, stages);
   }
 
   /** Releases a name, if this lease has it. */
   public void unregister(String name) {
-    await("unregister " + name, release(name, false));
+    await("unregister " + name, inTurn(name, () -> release(name, false)));
   }
 
   /**
@@ -387,6 +396,31 @@ public final class Lease implements AutoCloseable {
     if (failed.problem() == Problem.ENDED) {
       var unused = end(failed);
     }
+  }
+
+  /**
+   * Starts a request when the earlier ones for its name have a result. Otherwise it could overtake
+   * one that is repeated after the failure of a node.
+   */
+  private CompletableFuture<RegistryReply> inTurn(
+      String name, Supplier<CompletableFuture<RegistryReply>> request) {
+    if (latest.containsKey(name) && queued.get() >= QUEUED_MAX) {
+      return CompletableFuture.completedFuture(
+          new Failed(Problem.FULL, QUEUED_MAX + " requests wait for earlier ones of their names"));
+    }
+    queued.incrementAndGet();
+    // No request may start inside compute, which locks a part of the map.
+    var listed = new CompletableFuture<RegistryReply>();
+    var result =
+        latest.compute(
+            name,
+            (key, earlier) ->
+                (earlier == null ? listed : listed.thenCompose(unused -> earlier))
+                    .thenRun(queued::decrementAndGet)
+                    .thenCompose(unused -> request.get()));
+    var unusedRemoval = result.thenRun(() -> latest.remove(name, result));
+    listed.complete(new Done());
+    return result;
   }
 
   private CompletableFuture<RegistryReply> acquire(

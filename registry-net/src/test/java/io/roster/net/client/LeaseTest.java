@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import static java.lang.Thread.State.WAITING;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -394,6 +395,41 @@ class LeaseTest {
         .filteredOn(Acquire.class::isInstance)
         .map(it -> ((Acquire) it).generation())
         .containsExactly(0L, 1L);
+  }
+
+  @Test
+  void no_request_for_a_name_overtakes_an_earlier_one_that_is_repeated() throws Exception {
+    Lease lease = open();
+    replies.put(Acquire.class, completedFuture(LOST));
+    var _ = lease.registerAsync("x", Map.of("version", "1"));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
+    var _ = lease.registerAsync("x", Map.of("version", "2"));
+    Thread release = Thread.startVirtualThread(() -> lease.unregister("x"));
+    await().atMost(WAIT).until(() -> !release.isAlive() || release.getState() == WAITING);
+    assertThat(lease.registerAsync("other", Map.of())).isCompletedWithValue(true);
+    sent.clear();
+
+    advance(1);
+
+    release.join();
+    assertThat(sent)
+        .filteredOn(it -> it instanceof Acquire || it instanceof Release)
+        .map(it -> it instanceof Acquire acquire ? acquire.metadata().get("version") : "release")
+        .containsExactly("1", "2", "release");
+  }
+
+  @Test
+  void requests_behind_an_earlier_one_are_limited_and_end_with_the_lease() {
+    Lease lease = open();
+    replies.put(Acquire.class, new CompletableFuture<>());
+    var accepted =
+        IntStream.rangeClosed(0, 65_536).mapToObj(_ -> lease.registerAsync("x", Map.of())).toList();
+
+    assertThat(lease.registerAsync("x", Map.of())).isCompletedExceptionally();
+    assertThat(accepted.stream().filter(CompletableFuture::isDone).count()).isZero();
+
+    lease.close();
+    assertThat(accepted.getLast().exceptionNow()).hasMessageContaining("it was closed");
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +37,7 @@ final class Exits {
   /*
    * The order is guaranteed: mark the process dead, release its names and keys, remove it from the
    * table, fire links and monitors, notify the starter. So the receiver of a Down can reuse the
-   * name.
+   * name. A link or monitor that is set in between fires with the others.
    */
 
   /** How long the code of a dead process may keep running before it is reported. */
@@ -49,6 +50,9 @@ final class Exits {
 
   /** Counts the exits in progress: a process leaves the table before its monitors fire. */
   private final LongAdder finishing = new LongAdder();
+
+  /** The links and monitors that have found a process dead before it had released its names. */
+  private final Map<Pid, List<Runnable>> late = new ConcurrentHashMap<>();
 
   private record PendingExit(ProcessCell cell, ExitReason reason) {}
 
@@ -86,6 +90,35 @@ final class Exits {
       drain(pending);
     } finally {
       finishing.decrement();
+    }
+  }
+
+  /**
+   * Runs {@code report}, which says that the local {@code absent} does not run. If its exit is in
+   * progress, the exiting thread does that after the exit hooks.
+   */
+  void afterRelease(Destination absent, Runnable report) {
+    ProcessCell cell = absent instanceof Pid ? system.receiver(absent) : null;
+    if (cell == null || cell.isAlive()) {
+      report.run();
+      return;
+    }
+    late.compute(
+        cell.pid(),
+        (pid, present) -> {
+          List<Runnable> all = present == null ? new ArrayList<>() : present;
+          all.add(report);
+          return all;
+        });
+    if (system.receiver(absent) == null) {
+      reportLate(cell.pid());
+    }
+  }
+
+  private void reportLate(Pid pid) {
+    List<Runnable> reports = late.remove(pid);
+    if (reports != null) {
+      reports.forEach(Runnable::run);
     }
   }
 
@@ -169,6 +202,7 @@ final class Exits {
       relations.watchers().forEach((key, watcher) -> notifyWatcher(cell, key, watcher, reason));
       relations.monitors().forEach((ref, target) -> stopWatching(ref, target, pid));
     }
+    reportLate(pid);
     if (!cell.isInherited()) {
       failOpenRequests(cell, reason);
       MailboxBacklog backlog = cell.mailbox().backlog;

@@ -47,7 +47,8 @@ final class Linker {
     }
     Optional<ProcessCell> peer = system.find(other).filter(found -> found.addLink(pid));
     if (peer.isEmpty()) {
-      system.exits.linkBroken(cell, other, ExitReason.noProcess());
+      system.exits.afterRelease(
+          other, () -> system.exits.linkBroken(cell, other, ExitReason.noProcess()));
     } else {
       // The process may have exited before the peer recorded the link.
       cell.exited().ifPresent(reason -> system.exits.linkBroken(peer.get(), pid, reason));
@@ -131,11 +132,17 @@ final class Linker {
               ? Optional.empty()
               : Optional.of(new ExitReason.NoConnection(at.nodeName()));
     }
-    if (late.orElse(null) instanceof ExitReason.NoProcess) {
-      monitorMissed(watcher, ref, at);
-    } else {
-      late.ifPresent(reason -> monitorFired(watcher, ref, reason));
-    }
+    late.ifPresent(
+        reason ->
+            system.exits.afterRelease(
+                cell == null ? at : cell.pid(),
+                () -> {
+                  if (reason instanceof ExitReason.NoProcess) {
+                    monitorMissed(watcher, ref, at);
+                  } else {
+                    monitorFired(watcher, ref, reason);
+                  }
+                }));
     // The monitor may have been removed before the target recorded it.
     if (!watcher.withRelations(it -> it.monitors().containsKey(ref))) {
       system.exits.stopWatching(ref, target, watcher.pid());

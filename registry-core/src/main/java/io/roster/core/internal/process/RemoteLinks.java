@@ -102,8 +102,9 @@ final class RemoteLinks {
       return SendResult.delivered();
     }
     Pid absent = to instanceof Pid pid ? pid : system.outside;
-    return system.router.route(
-        absent, remote, new Signal.Exit(absent, ExitReason.noProcess(), true));
+    var exit = new Signal.Exit(absent, ExitReason.noProcess(), true);
+    system.exits.afterRelease(absent, () -> system.router.route(absent, remote, exit));
+    return SendResult.delivered();
   }
 
   private boolean accept(ProcessCell cell, Pid remote) {

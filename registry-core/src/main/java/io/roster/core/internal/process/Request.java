@@ -425,7 +425,12 @@ public final class Request extends PendingOutcome {
         .ifPresentOrElse(
             this::watch,
             () ->
-                complete(new Outcome.ServerEnded(process, system.linker.reasonForAbsent(process))));
+                system.exits.afterRelease(
+                    process,
+                    () ->
+                        complete(
+                            new Outcome.ServerEnded(
+                                process, system.linker.reasonForAbsent(process)))));
     return this;
   }
 
@@ -577,7 +582,12 @@ public final class Request extends PendingOutcome {
     watched = cell;
     if (!isDone()) {
       Optional<ExitReason> late = cell.addWatcher(this, this);
-      late.ifPresent(reason -> serverEnded(cell.pid(), lateReason(cell, reason)));
+      if (late.isPresent() && isWatch()) {
+        system.exits.afterRelease(
+            cell.pid(), () -> serverEnded(cell.pid(), lateReason(cell, late.get())));
+      } else {
+        late.ifPresent(reason -> serverEnded(cell.pid(), lateReason(cell, reason)));
+      }
     }
     if (isDone()) {
       cell.removeWatcher(this);

@@ -251,7 +251,9 @@ public final class SignalGateway {
     // A monitored process can exit with NoProcess too, so the pid of no process marks a miss.
     // Watchers never see it: their node keeps the object of each monitor.
     Destination object = !isCall && reason instanceof ExitReason.NoProcess ? system.outside : to;
-    return system.router.route(from, ref.node().name(), new Signal.Down(ref, object, reason));
+    var down = new Signal.Down(ref, object, reason);
+    system.exits.afterRelease(from, () -> system.router.route(from, ref.node().name(), down));
+    return SendResult.delivered();
   }
 
   private @Nullable ProcessCell demonitor(Ref ref) {

@@ -126,6 +126,46 @@ class ExitOrderTest {
   }
 
   @Test
+  void links_and_monitors_that_are_set_during_an_exit_fire_after_its_hooks() {
+    var far = new Pid(new NodeId(new NodeName("far"), 1), 1);
+    List<Object> seen = new ArrayList<>();
+    SignalGateway gateway = SignalGateway.of(system());
+    gateway.connect(
+        new RemoteRouter() {
+          @Override
+          public SendResult route(Pid from, Destination to, Signal signal) {
+            return route(from, to.nodeName(), signal);
+          }
+
+          @Override
+          public SendResult route(Pid from, NodeName to, Signal signal) {
+            seen.add(signal.getClass());
+            return SendResult.delivered();
+          }
+        });
+    Pid pid = named();
+    ProcessCell watcher = system().find(system().spawn(self -> self.receive())).orElseThrow();
+    watcher.trapExits(true);
+    system()
+        .onExit(
+            pid,
+            (_, _) -> {
+              system().whenExited(pid, _ -> seen.add("watch"));
+              gateway.deliver(far, pid, new Signal.Link(far));
+              gateway.deliver(far, pid, new Signal.Monitor(new Ref(far.node(), 1)));
+              system().linker.link(watcher, pid);
+              var _ = system().linker.monitor(watcher, pid);
+              seen.add(List.of(watcher.info().links().size(), watcher.info().monitors()));
+            });
+
+    system().exit(pid, ExitReason.killed());
+
+    assertThat(seen).containsExactly(List.of(1, 1), "watch", Signal.Exit.class, Signal.Down.class);
+    assertThat(watcher.isLinkedTo(pid)).isFalse();
+    assertThat(watcher.info().monitors()).isZero();
+  }
+
+  @Test
   void a_process_that_dies_during_registration_gets_no_name() {
     Pid pid = system().spawn(self -> self.receive());
     var table =
