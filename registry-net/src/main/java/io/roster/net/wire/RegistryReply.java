@@ -1,5 +1,8 @@
 package io.roster.net.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
 import io.roster.core.identity.Pid;
 import io.roster.net.codec.internal.collection.PackedMetadata;
 import java.util.List;
@@ -71,7 +74,18 @@ public sealed interface RegistryReply {
   /** Between nodes: the receiver does not have the lease, and may know where it went. */
   record Elsewhere(Optional<String> node) implements RegistryReply {}
 
-  record Failed(Problem problem, String detail) implements RegistryReply {}
+  record Failed(Problem problem, String detail) implements RegistryReply {
+    private static final int DETAIL_CHARS_MAX = 4_000;
+
+    public Failed {
+      detail = sendable(detail);
+    }
+
+    /** A reason can quote user code, so it can be too long for a frame or have lone surrogates. */
+    public static String sendable(String reason) {
+      return new String(Ascii.truncate(reason, DETAIL_CHARS_MAX, "…").getBytes(UTF_8), UTF_8);
+    }
+  }
 
   record Entry(String name, Pid owner, Map<String, String> metadata) {
     public Entry {

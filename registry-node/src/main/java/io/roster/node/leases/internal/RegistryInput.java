@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Utf8;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.internal.input.MetadataLimit;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Audit;
@@ -67,14 +68,17 @@ final class RegistryInput {
     checkArgument(
         request.isLock() || !isWorker.test(name), "the name %s is reserved for a worker", name);
     var metadata = Claim.checkedMetadata(name, request.metadata());
+    MetadataLimit.checkKeys(request.metadata());
     // A fence would win every conflict, and its loser would not be notified.
     checkArgument(
         !metadata.containsKey(Claim.FENCE), "the metadata key %s is reserved", Claim.FENCE);
-    metadata.forEach(
-        (key, value) ->
-            checkArgument(
-                UTF_8.newEncoder().canEncode(key + " " + value),
-                "expected metadata without lone surrogates"));
+    request
+        .metadata()
+        .forEach(
+            (key, value) ->
+                checkArgument(
+                    UTF_8.newEncoder().canEncode(key + " " + value),
+                    "expected metadata without lone surrogates"));
     checkArgument(
         request.waitMillis() >= 0 && request.waitMillis() <= WAIT_MILLIS_MAX,
         "expected a wait from 0 to 60 s, got: %s ms",

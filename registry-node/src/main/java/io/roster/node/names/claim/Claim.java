@@ -54,7 +54,10 @@ public record Claim(
     metadata = checkedMetadata(name, metadata);
   }
 
-  /** Copies {@code metadata}, or throws {@link IllegalArgumentException} if it is too long. */
+  /**
+   * Copies {@code metadata} in the form that all nodes get, or throws {@link
+   * IllegalArgumentException} if it is too long.
+   */
   public static Map<String, String> checkedMetadata(
       ProcessName name, Map<String, String> metadata) {
     if (metadata.isEmpty()) {
@@ -63,9 +66,9 @@ public record Claim(
     if (metadata instanceof PackedMetadata) {
       return metadata; // only this method packs it
     }
-    int chars = 0;
+    long chars = 0;
     for (var entry : metadata.entrySet()) {
-      chars += entry.getKey().length() + entry.getValue().length();
+      chars += (long) entry.getKey().length() + entry.getValue().length();
     }
     if (chars > METADATA_CHARS_MAX) {
       throw new IllegalArgumentException(

@@ -23,7 +23,7 @@ class ClaimMetadataTest {
   void metadata_keeps_every_length_and_character() {
     for (int length = 0; length <= 500; length++) {
       String key = "k".repeat(length);
-      var plain = Map.of(key, "é".repeat(length), "名", "\ud800\0", "kz", "");
+      var plain = Map.of(key, "é".repeat(length), "名", "😀\0", "kz", "");
       Map<String, String> packed = packed(plain);
 
       assertThat(packed)
@@ -33,6 +33,11 @@ class ClaimMetadataTest {
       assertThat(plain).isEqualTo(packed);
       assertThat(packed.get(key + "k")).isNull();
     }
+  }
+
+  @Test
+  void a_lone_surrogate_becomes_the_question_mark_that_other_nodes_get() {
+    assertThat(packed(Map.of("\udc00k", "v\ud800"))).isEqualTo(Map.of("?k", "v?"));
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.util.Collection;
 public final class Collisions {
 
   /** A million pairs of small numbers stay below this limit. */
-  private static final int SAME_MAX = 256;
+  static final int SAME_MAX = 256;
 
   private Collisions() {}
 

@@ -1,11 +1,16 @@
 package io.roster.net.codec.internal.collection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 
 import com.google.common.collect.AbstractIterator;
 import java.io.Serializable;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
@@ -33,13 +38,55 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
     this.size = size;
   }
 
-  /** The caller has limited the size of {@code metadata}. */
+  /**
+   * Returns a copy that every codec accepts. The caller has limited the size of {@code metadata}.
+   *
+   * <p>A lone surrogate becomes a question mark, as it does in Protobuf. Keys beyond the limit of
+   * {@link Collisions} are left out. Requests with such keys are refused, but an older node can
+   * still replicate them, and one such name must not fail the lists of all clients.
+   */
   public static Map<String, String> copyOf(Map<String, String> metadata) {
     var sorted = new TreeMap<String, String>();
     sorted.putAll(metadata);
+    if (metadata.keySet().stream().anyMatch(PackedMetadata::hasSurrogate)) {
+      var original = new ArrayList<>(sorted.entrySet());
+      sorted = new TreeMap<>();
+      for (var entry : original) {
+        sorted.put(encodable(entry.getKey()), entry.getValue());
+      }
+    }
+    if (sorted.size() > Collisions.SAME_MAX) {
+      var counts = new HashMap<Integer, Integer>();
+      sorted
+          .keySet()
+          .removeIf(key -> counts.merge(key.hashCode(), 1, Integer::sum) > Collisions.SAME_MAX);
+    }
     var texts = new StringBuilder();
-    sorted.forEach((key, value) -> append(append(texts, key), value));
+    sorted.forEach((key, value) -> append(append(texts, key), encodable(value)));
     return new PackedMetadata(texts.toString(), sorted.size());
+  }
+
+  /** Whether {@link #copyOf} leaves out no key for its hash code. */
+  public static boolean keepsAllKeys(Map<String, String> metadata) {
+    return metadata.size() <= Collisions.SAME_MAX
+        || metadata.keySet().stream()
+            .collect(groupingBy(key -> encodable(key).hashCode(), counting()))
+            .values()
+            .stream()
+            .allMatch(count -> count <= Collisions.SAME_MAX);
+  }
+
+  private static String encodable(String text) {
+    return hasSurrogate(text) ? new String(text.getBytes(UTF_8), UTF_8) : text;
+  }
+
+  private static boolean hasSurrogate(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static StringBuilder append(StringBuilder texts, String text) {

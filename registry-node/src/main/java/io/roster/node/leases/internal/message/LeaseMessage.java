@@ -62,6 +62,10 @@ public sealed interface LeaseMessage {
       List<LeaseVersion> history,
       Optional<EndCause> code)
       implements LeaseMessage {
+    public End {
+      reason = RegistryReply.Failed.sendable(reason);
+    }
+
     /** A final end without a history. */
     public static End bare(LeaseKey key, EndCause cause, String reason) {
       return new End(key, reason, true, List.of(), Optional.of(cause));
