@@ -8,11 +8,14 @@
  *               Of two copies, the descendant is newer; within one log, the one with the higher last term and index.
  *               Two logs are "foreign" if neither descends from the other.
  *   retired     The ids of logs in which this voter never runs Raft again. Ancestors of its copy need no entry.
+ *   seen        The newest log that its node has heard of, with that log's list of voters. It is kept even without a copy.
+ *               Nothing waits for this write, so a crash can lose it.
  *   pledge      An attempt's id with its chair's name and storage id, or none [STORED_PLEDGE].
  * The "chair" is the voter that leads an attempt to found. It keeps the attempt only in memory.
  *
  * MESSAGES. All may be repeated. Raft's messages carry the log's id and both members; others drop them.
  *   Status                     Name, incarnation, storage id, lineage, last term and index, members, retired. Sent regularly.
+ *   Seen(log)                  From any node, the reply to a Status that shows an older log or list.
  *   Invite(attempt, statuses)  From the chair to the founders. The attempt's id is random.
  *   Pledge(attempt)            The reply. The voter repeats it until its pledge ends.
  *   Outcome(attempt, seated)   The reply to a Pledge whose attempt is not open. "seated" says that the sender has
@@ -21,9 +24,10 @@
  *
  * RULES. The switch that removes a rule is named in brackets.
  * 1. Invite. The founders are the voters that the chair reaches, and the chair has the first name among them.
- *    First start: all are empty, and they are a majority of the named voters [MAJORITY].
- *    Founding again: they are all named voters [ALL_VOTERS], and no copy is foreign to the newest [LINEAGE]. Also, their
- *    storage ids are no majority of the newest copy's voting members [NO_MAJORITY_LEFT], or one has retired that log.
+ *    First start: none has a copy or has seen a log [MEMORY], and they are a majority of the voters in --quorum [MAJORITY].
+ *    Founding again: they are all voters of the last list that they have seen, whatever --quorum says [ALL_VOTERS], and no
+ *    copy is foreign to the newest [LINEAGE]. Also, their storage ids are no majority of the newest copy's voting members
+ *    [NO_MAJORITY_LEFT], or one has retired that log or seen its successor. The new log descends from all that they have seen.
  *    Otherwise voters without a leader wait, and say for whom.
  * 2. Pledge. A founder pledges only if its Status is still the quoted one [SAME_STATUS]. So with all pledges, all Statuses
  *    were true when the chair invited. The same write retires the newest copy's lineage, even on an empty voter [RETIRING].
@@ -31,11 +35,12 @@
  *    attempt [ONE_PLEDGE], runs no Raft [PAUSE], and joins no other log.
  * 3. Found. With all pledges, the chair fetches the newest copy [NEWEST] and applies all its entries, committed or not.
  *    It stores the result as the first snapshot of the new log. That write is the decision; until then it may give up.
- *    Each named voter gets a voting seat. An absent one gets a placeholder id, which never votes.
+ *    Each voter of the list gets a voting seat. An absent one gets a placeholder id, which never votes.
  *    After founding again, the voters warn that changes may be lost. New grants wait 1.1 times the longest of the default
  *    lease, longest-lease and the leases in that copy. The wait is part of the snapshot, so that it survives a crash.
  * 4. Join. A voter that is a committed member of a peer's log stores that peer's snapshot, if it is empty or has an
  *    ancestor of that log [LINEAGE]. This ends its pledge. It runs Raft in that log only afterwards.
+ *    A voter that has seen a successor of its log runs no Raft until it has joined a newer one [SUCCESSOR].
  * 5. Release. A pledge also ends when the voter with the chair's name, whatever its storage id, replies that the voter
  *    is not seated [RELEASE]. It never ends by a timeout [OUTCOME]. If the storage id is not the chair's, the outcome is
  *    unknown, and the voter retires the attempt's id. That has no switch, because its counterexample takes three faults.
@@ -52,25 +57,25 @@
  *   - At most one log can commit.
  *   - If the faults stop and all voters are present, the rules can make all of them vote in one log.
  *   With directories also:
- *   - A log that can commit has every confirmed change, except under limits A and B.
+ *   - A log that can commit has every confirmed change, except under limits A, B and D.
  *   - No attempt begins while a log can commit, unless a founder has retired the newest log.
  *   - Crashes and rival chairs cause no second founding. Nor does one lost directory, if all voters were voting.
  *   - The operator is needed only under limits A and B, or after a directory has returned.
  *   REACH finds a second founding that keeps the change and admits a returned directory.
  *
  * LIMITS
- * A. An empty majority that reaches no copy looks like a first start, and founds a foreign log. This takes two wiped voters,
- *    or one beside a voter that has never joined. So a chair should wait a while for absent voters before a first start.
+ * A. An empty majority that reaches no node that has seen a log looks like a first start, and founds a foreign log. This takes
+ *    two wiped voters, or one beside a voter that has never run. So a chair should wait a while for absent voters before a first start.
  * B. A change can be lost if all directories that have it are away at once, even if they return.
  * C. Pledged voters wait for their chair, or for a new node with its name, unless a peer already has the new log.
- * D. A majority of old directories that return together revive their log. What it confirms is lost when it meets its
- *    descendant. This takes more faults than the search has.
+ * D. A majority of old directories that return together revive their log, until they reach a node that has seen its successor.
+ *    They cannot tell this from an ordinary restart. So after a restart without some voter, grants wait for it for a while.
  *
  * ASSUMED
  *   - Raft is correct. An election with a commit is one step, so there are no terms or uncommitted entries.
  *     Removing a member and adding the learner are one entry.
  *   - A directory returns as it left. An earlier backup has the same storage id, and breaks Raft.
- *   - One node runs for each name. The named voters do not change. All have directories, or none has.
+ *   - One node runs for each name. The list does not change, which tenure.pml and the simulator cover. All have directories, or none has.
  *   - A chair or leader reads the Statuses in one step. For a chair, rule 2 justifies this, and a stale Invite is a fault.
  *   - An attempt that is given up releases its voters at once. A later release would only keep them idle.
  *   - Readmission happens only after the faults have stopped.
@@ -78,7 +83,7 @@
 
 #define VOTERS 3
 #define MAJORITY 2
-#define FAULTS 2 /* lost directories, returning ones and stale Invites */
+#define FAULTS 2 /* lost directories, returning ones, volumes that are mounted late, and stale Invites */
 #define ALL 7    /* a set of voters has one bit for each */
 
 /* A log is its lineage: one bit for its own founding, and one for each ancestor. 0 is no log. */
@@ -99,6 +104,7 @@ typedef Disk {
   byte pledge; /* 0, OPEN, or the log that the attempt has founded */
   byte chair, chairId;
   byte retired;
+  byte seen; /* 0 unless it is newer than the copy */
   Copy copy
 }
 Disk disk[2 * VOTERS];
@@ -109,6 +115,7 @@ typedef Attempt {
   byte founder[VOTERS]; /* the storage ids of the invited voters */
   byte unchanged;       /* the voters that have not pledged, and whose Status is still as quoted */
   byte missing;         /* the voters that have not pledged */
+  byte known;           /* all logs that the founders have seen */
   Copy newest
 }
 Attempt attempt[2]; /* the last voter is never the first of a majority */
@@ -117,13 +124,13 @@ bool hasDisks;
 byte faults, foundings;
 
 /* Only for the checks. */
-bool isConfirmed, hasReturned;
+bool isConfirmed, hasReturned, isUnmounted;
 bool wasComplete; /* all voters have voted in one log */
 bool mayBeLost;   /* one of the limits applies to the change */
 
 /* 0 between steps. */
 Disk blank, spare;
-byte i, p, q, r, round, kept;
+byte i, peerOf, p, q, r, round, kept;
 
 #define at(v) disk[v].copy
 #define has(set, v) (((set) >> (v)) & 1)
@@ -140,7 +147,7 @@ inline assign(to, from) {
 
 inline move(target, source) {
   target.id = source.id; target.pledge = source.pledge; target.chair = source.chair;
-  target.chairId = source.chairId; target.retired = source.retired;
+  target.chairId = source.chairId; target.retired = source.retired; target.seen = source.seen;
   assign(target.copy, source.copy)
 }
 
@@ -150,7 +157,7 @@ inline endPledge(v) {
 
 /* Raft. In one step, v is elected by w and commits an entry on both. They may be the same voter. */
 
-#define runs(v) (!extends(disk[v].retired, at(v).log) && (isFree(v) || WITHOUT_PAUSE))
+#define runs(v) (!extends(disk[v].retired, at(v).log) && (!disk[v].seen || WITHOUT_SUCCESSOR) && (isFree(v) || WITHOUT_PAUSE))
 #define follows(w, v) (at(w).log == at(v).log && at(w).last <= at(v).last && seats(v, w))
 #define isQuorum(v, w, set) (has(set, v) && has(set, w) && 2 * (1 + (v != w)) > size(set))
 #define commits(v, w, set) (runs(v) && runs(w) && follows(w, v) && isQuorum(v, w, set))
@@ -182,6 +189,10 @@ inline confirm(v, w) {
 
 #define try(guard, step) if :: guard -> step :: else fi
 
+#define known(v) (disk[v].seen | at(v).log)
+#define mayLearn(v, lineage) (lineage != known(v) && extends(lineage, known(v)))
+#define tidy(v) disk[v].seen = (disk[v].seen != at(v).log && extends(disk[v].seen, at(v).log) -> disk[v].seen : 0)
+
 #define without(v, x) (at(v).voting & ~(1 << (x)))
 #define maySwap(v, w, x) \
   (!seats(v, x) && extends(at(v).log, at(x).log) && commits(v, w, without(v, x)) && \
@@ -207,6 +218,7 @@ inline promote(v, w, x) {
 inline join(v, w) {
   assert(extends(at(w).log, at(v).log));
   assign(at(v), at(w));
+  tidy(v);
   changeStatus(v);
   endPledge(v)
 }
@@ -216,23 +228,32 @@ inline join(v, w) {
 #define hasMajorityLeft(c) (2 * (keepsSeat(c, 0) + keepsSeat(c, 1) + keepsSeat(c, 2)) > size(best(c).voting))
 #define hasRetired(c, v) (attempt[c].founder[v] && best(c).log && extends(disk[v].retired, best(c).log))
 #define isAbandoned(c) (hasRetired(c, 0) || hasRetired(c, 1) || hasRetired(c, 2))
-#define needed(c) (best(c).log && hasDisks && !WITHOUT_ALL_VOTERS -> VOTERS : MAJORITY - WITHOUT_MAJORITY)
+#define hasSeenSuccessor(c, v) (attempt[c].founder[v] && known(v) != best(c).log && extends(known(v), best(c).log))
+#define isReplaced(c) (hasSeenSuccessor(c, 0) || hasSeenSuccessor(c, 1) || hasSeenSuccessor(c, 2))
+#define needed(c) ((WITHOUT_MEMORY -> best(c).log : attempt[c].known) && hasDisks && !WITHOUT_ALL_VOTERS -> VOTERS : MAJORITY - WITHOUT_MAJORITY)
 #define isBase(c, v) (!attempt[c].founder[v] || extends(best(c).log, at(v).log))
 
 inline forget(c) {
   attempt[c].founder[0] = 0; attempt[c].founder[1] = 0; attempt[c].founder[2] = 0;
-  attempt[c].isOpen = false; attempt[c].unchanged = 0; attempt[c].missing = 0;
+  attempt[c].isOpen = false; attempt[c].unchanged = 0; attempt[c].missing = 0; attempt[c].known = 0;
   assign(best(c), blank.copy)
 }
 
-/* Changes nothing if the rules forbid this founding. */
+/* The founders have each other's Statuses. Nothing else changes if the rules forbid this founding. */
 inline invite(c, set) {
   for (i : 0 .. VOTERS - 1) {
     attempt[c].founder[i] = has(set, i) * disk[i].id;
+    attempt[c].known = attempt[c].known | has(set, i) * known(i);
     try(has(set, i) && (WITHOUT_NEWEST -> at(i).log > best(c).log : isNewer(at(i), best(c))), assign(best(c), at(i)))
   }
+  for (i : 0 .. VOTERS - 1) {
+    for (peerOf : 0 .. VOTERS - 1) {
+      try(has(set, i) && has(set, peerOf) && mayLearn(i, known(peerOf)), disk[i].seen = known(peerOf))
+    }
+  }
+  peerOf = 0;
   if
-  :: size(set) >= needed(c) && (!hasMajorityLeft(c) || isAbandoned(c) || WITHOUT_NO_MAJORITY_LEFT) &&
+  :: size(set) >= needed(c) && (!hasMajorityLeft(c) || isAbandoned(c) || isReplaced(c) || WITHOUT_NO_MAJORITY_LEFT) &&
      (isBase(c, 0) && isBase(c, 1) && isBase(c, 2) || WITHOUT_LINEAGE) ->
      for (i : 0 .. VOTERS - 1) {
        assert(!(hasDisks && canLead(i)) || isAbandoned(c))
@@ -270,8 +291,9 @@ inline close(c, outcome) {
 inline found(c) {
   assert(!hasDisks || foundings == 0 || faults > wasComplete);
   assert(foundings < 7);
-  mayBeLost = mayBeLost || hasDisks && foundings > 0 && !best(c).log;
-  at(c).log = best(c).log | 1 << foundings;
+  mayBeLost = mayBeLost || hasDisks && foundings > 0 && !attempt[c].known;
+  at(c).log = attempt[c].known | 1 << foundings;
+  tidy(c);
   foundings++;
   at(c).last = 0;
   at(c).voting = ALL;
@@ -336,6 +358,25 @@ inline returnDisk(v) {
   move(spare, disk[v]); move(disk[v], disk[shelf(v)]); move(disk[shelf(v)], spare); move(spare, blank);
   hasReturned = true;
   countFault(v)
+}
+
+/* The last two voters start without their volumes. The next time, they have them again. */
+inline mountLate() {
+  for (peerOf : 1 .. 2) {
+    crash(peerOf);
+    if
+    :: isUnmounted -> move(spare, disk[peerOf]); move(disk[peerOf], disk[shelf(peerOf)]); move(disk[shelf(peerOf)], spare)
+    :: else -> wipe(peerOf)
+    fi;
+    changeStatus(peerOf)
+  }
+  move(spare, blank);
+  peerOf = 0;
+  hasReturned = isUnmounted;
+  mayBeLost = mayBeLost || isUnmounted && (foundings > 1 || isChair(0));
+  isUnmounted = true;
+  wasComplete = false;
+  countFault(1)
 }
 
 /* An Invite from Statuses that were never true together. It cannot get all its pledges. */
@@ -410,6 +451,8 @@ proctype Pair(byte n, peer, third) {
   do
   :: d_step { n < 2 && isFree(n) && invited(n, peer) -> invite(n, invited(n, peer)) }
   :: d_step { mayPledge(n, peer) -> givePledge(n, peer) }
+  :: d_step { mayLearn(n, known(peer)) -> disk[n].seen = known(peer) }
+  :: d_step { n == peer && disk[n].seen -> crash(n); disk[n].seen = 0 }
   :: d_step { mayJoin(n, peer) -> join(n, peer) }
   :: d_step { maySwap(n, peer, third) -> swap(n, peer, third) }
   :: d_step { mayPromote(n, peer, peer) -> promote(n, peer, peer) }
@@ -418,9 +461,10 @@ proctype Pair(byte n, peer, third) {
   :: d_step { n == peer && mayFound(n) && (hasDisks || foundings < 2) -> found(n) }
   :: d_step { n == peer && mayRelease(n) -> release(n) }
   :: d_step { n == peer && !isFree(n) -> crash(n) }
-  :: d_step { n == peer && faults < FAULTS && (foundings || !isFree(n)) -> loseDisk(n) }
-  :: d_step { n == peer && hasDisks && faults < FAULTS && disk[shelf(n)].id -> returnDisk(n) }
-  :: d_step { n == peer && hasDisks && faults < FAULTS && n > 0 && runs(n) -> obeyStaleInvite(n) }
+  :: d_step { n == peer && faults < FAULTS && !isUnmounted && (foundings || !isFree(n)) -> loseDisk(n) }
+  :: d_step { n == peer && hasDisks && faults < FAULTS && !isUnmounted && disk[shelf(n)].id -> returnDisk(n) }
+  :: d_step { n == peer && hasDisks && faults < FAULTS && !isUnmounted && n > 0 && runs(n) -> obeyStaleInvite(n) }
+  :: d_step { n == 0 && peer == 0 && hasDisks && faults == isUnmounted && (faults || isComplete) -> mountLate() }
   od
 }
 
@@ -428,7 +472,7 @@ proctype Pair(byte n, peer, third) {
 inline reset() {
   for (p : 0 .. 2 * VOTERS - 1) { move(disk[p], blank); disk[p].id = (p < VOTERS) }
   faults = 0; foundings = 0; p = 0; q = 0; r = 0; round = 0; kept = 0;
-  isConfirmed = false; hasReturned = false; wasComplete = false; mayBeLost = false
+  isConfirmed = false; hasReturned = false; isUnmounted = false; wasComplete = false; mayBeLost = false
 }
 
 init {

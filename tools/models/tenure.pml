@@ -18,7 +18,16 @@ inline endTenure(node) {
 }
 
 #define VOTERS 3
-#define MAJORITY 2
+
+/* The log's list stays, or changes twice: from one voter to three, or back. The majorities of the first and the last
+ * list need not overlap. A node may poll with any list so far. To save states, a list that changes has no margin
+ * and no restarts. */
+mtype = { STAYS, GROWS, SHRINKS }
+mtype plan;
+byte list;    /* the number of changes so far */
+byte settled; /* ticks for which a majority of the list has known it */
+#define size(l) (plan == STAYS -> VOTERS : (plan == GROWS -> 1 + l : VOTERS - l))
+#define majority(l) (size(l) / 2 + 1)
 
 /* In ticks. As in TenureTiming, EXPIRY covers HOLD + GRACE and HOLD + REPLY.
  * Both margins are searched, because only with 0 can a grant come after REPLY but within HOLD. */
@@ -30,13 +39,15 @@ bit margin;
 
 typedef Voter {
   byte silent;    /* ticks until it grants again */
+  byte knows;     /* the newest list that it has seen */
   byte lists[2];  /* ticks until it omits n */
   bool granted[2] /* n's open round */
 }
 Voter voter[VOTERS];
 
 byte tenure[2]; /* ticks until n's owners have ended */
-bool isOpen[2]; /* n has a round, which the next two describe */
+bool isOpen[2]; /* n has a round, which the next three describe */
+byte polled[2]; /* its list */
 byte age[2];
 byte omissions[2];
 byte i, j, spare; /* 0 between steps */
@@ -48,7 +59,7 @@ byte i, j, spare; /* 0 between steps */
 /* The nodes are alike, so it is enough to record what mayOmit needs for one of them. */
 #define isChecked (n == 0)
 
-/* The voters are interchangeable, so sorting them only saves states. */
+/* While the list stays, the voters are interchangeable, so sorting them only saves states. */
 #define rank(v) ((((voter[v].silent * 16 + voter[v].lists[0]) * 16 + voter[v].lists[1]) * 2 \
                   + voter[v].granted[0]) * 2 + voter[v].granted[1])
 #define swap(f) spare = voter[j].f; voter[j].f = voter[j + 1].f; voter[j + 1].f = spare
@@ -56,7 +67,7 @@ inline sortVoters() {
   for (i : 0 .. 2) {
     j = i % 2;
     if
-    :: rank(j) > rank(j + 1) ->
+    :: plan == STAYS && rank(j) > rank(j + 1) ->
        swap(silent); swap(lists[0]); swap(lists[1]); swap(granted[0]); swap(granted[1])
     :: else
     fi
@@ -67,20 +78,24 @@ inline sortVoters() {
 inline closeRound(node) {
   for (i : 0 .. VOTERS - 1) { voter[i].granted[node] = false }
   isOpen[node] = false;
+  polled[node] = 0;
   age[node] = 0;
   omissions[node] = 0;
   sentInTenure[node] = false
 }
 
-inline sendRenew() {
+inline sendRenew(l) {
+  l <= list ->
   closeRound(n);
+  polled[n] = l;
   isOpen[n] = true;
   sentInTenure[n] = isChecked && tenure[other] > 0;
   sortVoters()
 }
 
 inline grant(v) {
-  isOpen[n] && !voter[v].granted[n] && !voter[v].silent ->
+  isOpen[n] && !voter[v].granted[n] && !voter[v].silent && v < size(polled[n]) &&
+  (voter[v].knows == polled[n] || WITHOUT_SAME_LIST) ->
   voter[v].granted[n] = true;
   voter[v].lists[n] = EXPIRY;
   omissions[n] = omissions[n] + (voter[v].lists[other] == 0);
@@ -89,26 +104,41 @@ inline grant(v) {
 
 /* The round stays open, because a further grant can complete a majority of omissions. */
 inline acceptRound() {
-  grants >= (WITHOUT_MAJORITY -> 1 : MAJORITY) && (!isEnding || WITHOUT_NO_REVIVAL) ->
+  grants >= (WITHOUT_MAJORITY -> 1 : majority(polled[n])) && (!isEnding || WITHOUT_NO_REVIVAL) ->
   tenure[n] = HOLD + GRACE - (WITHOUT_FROM_SENDING -> 0 : age[n]);
   if
-  :: omissions[n] >= (WITHOUT_OMITTED_BY_MAJORITY -> 1 : MAJORITY) ->
+  :: omissions[n] >= (WITHOUT_OMITTED_BY_MAJORITY -> 1 : majority(polled[n])) ->
      assert(mayOmit);
      hasOmitted[n] = !isChecked
   :: else
   fi;
-  assert(!(REACH && hasOmitted[n] && tenure[other] > GRACE))
+  assert(!(REACH && hasOmitted[n] && tenure[other] > GRACE && polled[n] == 2))
 }
 
 inline restartVoter(v) {
-  !voter[v].silent ->
+  plan == STAYS && !voter[v].silent ->
   voter[v].lists[0] = 0;
   voter[v].lists[1] = 0;
   voter[v].silent = (WITHOUT_SILENCE -> 0 : EXPIRY);
   sortVoters()
 }
 
+#define knowsList(v) (v < size(list) && voter[v].knows == list)
+#define isKnown (knowsList(0) + knowsList(1) + knowsList(2) >= majority(list) || WITHOUT_KNOWN_BY_MAJORITY)
+
+inline learn(v) {
+  voter[v].knows < list ->
+  voter[v].knows++
+}
+
+inline changeList() {
+  plan != STAYS && list < 2 && isKnown && (list == 0 || settled == EXPIRY || WITHOUT_SETTLING) ->
+  list++;
+  settled = 0
+}
+
 inline tick() {
+  settled = settled + (list == 1 && isKnown && settled < EXPIRY);
   for (i : 0 .. VOTERS - 1) {
     countDown(voter[i].silent); countDown(voter[i].lists[0]); countDown(voter[i].lists[1])
   }
@@ -133,18 +163,26 @@ proctype Node(bit n) {
   :: d_step { grant(0) }
   :: d_step { grant(1) }
   :: d_step { grant(2) }
-  :: d_step { sendRenew() }
+  :: d_step { sendRenew(0) }
+  :: d_step { sendRenew(1) }
+  :: d_step { sendRenew(2) }
   od
 }
 
 init {
   if
-  :: margin = 0
-  :: margin = 1
+  :: d_step { plan = STAYS; margin = 0 }
+  :: d_step { plan = STAYS; margin = 1 }
+  :: d_step { plan = GROWS; margin = 0 }
+  :: d_step { plan = SHRINKS; margin = 0 }
   fi;
   atomic { run Node(0); run Node(1) }
   do
   :: d_step { tick() }
+  :: d_step { changeList() }
+  :: d_step { learn(0) }
+  :: d_step { learn(1) }
+  :: d_step { learn(2) }
   :: d_step { restartVoter(0) }
   :: d_step { restartVoter(1) }
   :: d_step { restartVoter(2) }
