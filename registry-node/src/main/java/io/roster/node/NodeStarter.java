@@ -110,9 +110,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
             options.dataDirectory().map(it -> new DiskFolder(it.resolve("log-" + options.name()))));
     var services = NodeServices.start(ports, modules, options, stops);
+    gossipSetup.protect(services.quorum()::list);
     Handover handover = services.handover();
-    boolean isVoter = options.quorumVoters().contains(options.name());
-    handover.setStarting(isVoter);
+    boolean mayVote = !options.quorumVoters().isEmpty();
+    handover.setStarting(mayVote);
     handover.onLog(version -> version.onChange(oldNodes::followLog));
 
     // clients
@@ -137,7 +138,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     admin.start(modules.messageClasses());
     http.ifPresent(port -> port.serveWhen(() -> admin.view().readiness().ready()));
     var node = RosterNode.withPorts(options, parts, admin, stops);
-    if (isVoter) {
+    if (mayVote) {
       Thread.startVirtualThread(() -> endStart(node, handover));
     }
     return node;

@@ -39,6 +39,7 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.http.internal.HttpPort;
+import io.roster.node.internal.GossipSetup;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.NodeStopper;
@@ -500,7 +501,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
 
   /**
    * Completes only if this node has stopped because the others refused it at startup, for example
-   * because of its certificate or its store.
+   * because of its certificate or its store, or as a copy of a running voter.
    */
   public CompletableFuture<String> refused() {
     return refused.copy();
@@ -564,7 +565,12 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
 
   /** The other nodes now ignore this one, so it can neither move workers nor leave. */
   private void onReplaced(NodeId by) {
-    if (stopBecause(
+    if (by.incarnation() < id().incarnation()) {
+      String reason = GossipSetup.copyRefusal(by.name(), "(" + by + ")");
+      if (stopBecause(reason, network().stopper::stopSilently)) {
+        refused.complete(reason);
+      }
+    } else if (stopBecause(
         by + " has replaced this node; rename one of them", network().stopper::stopSilently)) {
       replaced.complete(by);
     }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code roster lock}, {@code register} and {@code watch} against a cluster with secrets. */
@@ -67,6 +68,10 @@ class ClientCommandsIT {
 
   @Test
   void lock_waits_and_passes_the_token_arguments_input_and_exit_code() throws Exception {
+    checkLockWaits();
+  }
+
+  private void checkLockWaits() throws Exception {
     var holder = node.lease(WAIT);
     long before = holder.lock("my/job", WAIT).orElseThrow();
     String file = "@" + Files.writeString(folder.resolve("words"), "expanded");
@@ -98,8 +103,24 @@ class ClientCommandsIT {
     until(() -> node.locks().list().isEmpty());
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"VOTERS", "TURNED_ON"})
+  void lock_also_waits_and_notices_a_loss_with_voters(NodeMode mode) throws Exception {
+    node.crash();
+    node = mode.start(options("b"));
+    nodes.add(node);
+
+    checkLockWaits();
+    checkLostLock();
+  }
+
   @Test
   void a_lost_lock_ends_the_whole_process_group() throws Exception {
+    checkLostLock();
+  }
+
+  private void checkLostLock() throws Exception {
     var lock = roster("lock", "--ttl=1h", "my/job", "--", "sh", "-c", STUBBORN);
     ProcessHandle grandchild = printedProcess(lock);
 
@@ -124,10 +145,15 @@ class ClientCommandsIT {
     awaitEnd(grandchild);
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Tag("slow")
-  void a_watch_prints_each_change_once_although_its_node_leaves() throws Exception {
-    var other = start(options("b").withSeeds(List.of(HostPort.of(node.gossipAddress()))));
+  void a_watch_prints_each_change_once_although_its_node_leaves(NodeMode mode) throws Exception {
+    node.crash();
+    var other = mode.start(options("b"));
+    nodes.add(other);
+    node = mode.join(other, options("c"));
+    nodes.add(node);
     var watch = roster("watch", "my/");
     var register = roster("register", "--ttl=1h", "my/1", "b=x=y", "a=\033[2J");
     until(() -> watch.out().contains("my/1") && register.out().contains("my/1"));

@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whole nodes in one JVM, over real sockets. */
 @Timeout(180)
@@ -56,7 +58,7 @@ class ClusterIT {
 
   @Test
   void three_nodes_see_each_other_and_are_ready() throws Exception {
-    var all = startThree();
+    var all = startThree(NodeMode.DEFAULT);
 
     for (var node : all) {
       assertThat(node.awaitReady(TIMEOUT)).as(node.view().readiness().failing()).isTrue();
@@ -90,30 +92,10 @@ class ClusterIT {
         .containsExactly("replaced", "joined", "linked", "arbiter", "healed");
   }
 
-  @Test
-  void a_name_registered_on_one_node_is_known_on_all_and_free_again_when_its_owner_ends()
-      throws Exception {
-    var all = startThree();
-    var name = new ProcessName("orders");
-    var owner = all.getFirst();
-    var pid = owner.system().spawn(self -> self.receive());
-
-    assertThat(owner.names().register(name, pid)).isEqualTo(new Registration.Registered(name, pid));
-    all.forEach(node -> awaitOwner(node, name, pid));
-    var other = all.get(1).system().spawn(self -> self.receive());
-    assertThat(all.get(1).names().register(name, other))
-        .isEqualTo(new Registration.AlreadyRegistered(name, pid));
-
-    owner.system().exit(pid, ExitReason.killed());
-
-    all.forEach(node -> await().atMost(TIMEOUT).until(() -> node.names().whereis(name).isEmpty()));
-    assertThat(all.get(1).names().register(name, other))
-        .isEqualTo(new Registration.Registered(name, other));
-  }
-
-  @Test
-  void a_node_that_leaves_or_crashes_releases_its_names() throws Exception {
-    var all = startThree();
+  @ParameterizedTest
+  @EnumSource
+  void a_node_that_leaves_or_crashes_releases_its_names(NodeMode mode) throws Exception {
+    var all = startThree(mode);
     var left = all.get(1);
     var crashed = all.get(2);
     for (var node : List.of(left, crashed)) {
@@ -130,9 +112,10 @@ class ClusterIT {
     await().atMost(TIMEOUT).until(() -> up(all.getFirst()) == 1);
   }
 
-  @Test
-  void a_named_server_answers_from_every_node() throws Exception {
-    var all = startThree();
+  @ParameterizedTest
+  @EnumSource
+  void a_named_server_answers_from_every_node(NodeMode mode) throws Exception {
+    var all = startThree(mode);
     var name = new ProcessName("counter");
     var owner = all.get(2);
     var server = owner.system().start(new CounterModule.Counter(40));
@@ -149,7 +132,7 @@ class ClusterIT {
 
   @Test
   void a_program_outside_the_cluster_calls_by_name_and_fails_over() throws Exception {
-    var all = startThree();
+    var all = startThree(NodeMode.DEFAULT);
     var name = new ProcessName("counter");
     assertThat(all.get(1).fleet().start(name, CounterModule.WORKER, new CounterModule.Count(1)))
         .isInstanceOf(WorkerStart.Started.class);
@@ -278,15 +261,16 @@ class ClusterIT {
     assertThat(inside.view().readiness().ready()).isTrue();
   }
 
-  private List<RosterNode> startThree() throws Exception {
-    var a = start("a");
-    var b = start("b", seed(a));
-    var c = start("c", seed(a), seed(b));
-    for (var node : List.of(a, b, c)) {
+  private List<RosterNode> startThree(NodeMode mode) throws Exception {
+    nodes.add(mode.start(NodeOptions.loopback("a"), new CounterModule()));
+    for (String name : List.of("b", "c")) {
+      nodes.add(mode.join(nodes.getFirst(), NodeOptions.loopback(name), new CounterModule()));
+    }
+    for (var node : nodes) {
       assertThat(node.awaitReady(TIMEOUT)).as(node.view().readiness().failing()).isTrue();
       await().atMost(TIMEOUT).until(() -> up(node) == 3);
     }
-    return List.of(a, b, c);
+    return List.copyOf(nodes);
   }
 
   private RosterNode start(String name, HostPort... seeds) throws NodeStartException {

@@ -30,10 +30,18 @@ public enum NodeMode {
     };
   }
 
+  /** Starts a node that does not vote, beside one that {@link #start} has returned. */
+  public RosterNode join(RosterNode first, NodeOptions options, RosterModule... modules)
+      throws NodeStartException {
+    NodeOptions joining = options.withSeeds(List.of(HostPort.of(first.gossipAddress())));
+    return RosterNode.start(
+        this == DEFAULT ? joining : joining.withQuorum(first.id().name().value()), modules);
+  }
+
   private static RosterNode startBesideNodeThatLeaves(NodeOptions voter, RosterModule... modules)
       throws NodeStartException {
-    try (var old =
-        RosterNode.start(NodeOptions.loopback("old").withSecurity(voter.security()), modules)) {
+    var options = NodeOptions.loopback("old").withCluster(voter.cluster());
+    try (var old = RosterNode.start(options.withSecurity(voter.security()), modules)) {
       return RosterNode.start(voter.withSeeds(List.of(HostPort.of(old.gossipAddress()))), modules);
     }
   }

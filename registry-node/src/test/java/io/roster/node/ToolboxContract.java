@@ -20,6 +20,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.groups.GroupEvent;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.locks.LockResult;
+import io.roster.node.toolbox.Toolbox;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -292,6 +293,34 @@ abstract class ToolboxContract {
           outer.close();
 
           assertThat((Long) waiting.await(TIMEOUT).orElseThrow()).isGreaterThan(outer.token());
+        });
+  }
+
+  @Test
+  void the_examples_of_groups_topics_and_locks_run() throws Exception {
+    inProcess(
+        self -> {
+          var tokens = new ArrayList<Long>();
+          // @start region=tools
+          Toolbox tools = Toolbox.of(self.system());
+
+          tools.groups().join("printers", self.pid());
+          List<Pid> printers = tools.groups().members("printers");
+
+          tools.topics().subscribe("prices", self.pid());
+          tools.topics().publish("prices", "book: 12");
+          String price = self.receive(String.class);
+          // @end
+
+          // @start region=lock
+          tools
+              .locks()
+              .withLock("invoices", Duration.ofSeconds(5), lock -> tokens.add(lock.token()))
+              .orElseThrow();
+          // @end
+          assertThat(printers).containsExactly(self.pid());
+          assertThat(price).isEqualTo("book: 12");
+          assertThat(tokens).hasSize(1);
         });
   }
 

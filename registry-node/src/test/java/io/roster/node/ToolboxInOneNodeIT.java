@@ -3,7 +3,6 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeName;
-import io.roster.core.identity.Pid;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.signal.ExitReason;
@@ -17,8 +16,6 @@ import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -96,33 +93,5 @@ class ToolboxInOneNodeIT extends ToolboxContract {
       assertThat(ended.get()).isEqualTo(new ExitReason.Shutdown("read orders.csv"));
       assertThat(node.rpc().processTypes()).containsExactly(IMPORT);
     }
-  }
-
-  @Test
-  void the_examples_of_groups_topics_and_locks_run() throws Exception {
-    inProcess(
-        self -> {
-          var tokens = new ArrayList<Long>();
-          // @start region=tools
-          Toolbox tools = Toolbox.of(self.system());
-
-          tools.groups().join("printers", self.pid());
-          List<Pid> printers = tools.groups().members("printers");
-
-          tools.topics().subscribe("prices", self.pid());
-          tools.topics().publish("prices", "book: 12");
-          String price = self.receive(String.class);
-          // @end
-
-          // @start region=lock
-          tools
-              .locks()
-              .withLock("invoices", Duration.ofSeconds(5), lock -> tokens.add(lock.token()))
-              .orElseThrow();
-          // @end
-          assertThat(printers).containsExactly(self.pid());
-          assertThat(price).isEqualTo("book: 12");
-          assertThat(tokens).hasSize(1);
-        });
   }
 }

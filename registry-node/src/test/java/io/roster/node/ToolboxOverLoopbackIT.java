@@ -8,7 +8,7 @@ import io.roster.net.nodes.NodeEvent;
 import io.roster.net.nodes.PingResult;
 import io.roster.net.rpc.RpcResult;
 import io.roster.node.cli.Main;
-import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
 import io.roster.node.groups.GroupEvent;
 import io.roster.node.groups.GroupResult;
 import java.io.PrintWriter;
@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 
 class ToolboxOverLoopbackIT extends ToolboxContract {
 
-  /** Starts the node without a seed and connects it afterwards. */
+  /** Without voters, it starts the node without a seed and connects it afterwards. */
   @Override
   String startOther(Path folder) throws Exception {
-    var other = Puppet.node("there");
+    var other = mode() == NodeMode.DEFAULT ? Puppet.node("there") : join("there");
     opened.add(other);
     assertThat(here.nodes().connect(other.gossipAddress(), TIMEOUT))
         .isInstanceOf(PingResult.Pong.class);
@@ -87,7 +87,7 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
         self -> {
           here.nodes().monitor(self.pid());
           NodeId id;
-          try (var third = Puppet.node("third", HostPort.of(here.gossipAddress()))) {
+          try (var third = join("third")) {
             id = third.id();
             assertThat(third.awaitReady(TIMEOUT)).isTrue();
             assertThat(next(self)).isEqualTo(new NodeEvent.Up(id));
@@ -96,6 +96,10 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
           assertThat(next(self)).isEqualTo(new NodeEvent.Down(id));
           assertThat(self.receive(Duration.ZERO)).isEmpty();
         });
+  }
+
+  private RosterNode join(String name) throws NodeStartException {
+    return mode().join(here, NodeOptions.loopback(name), new Puppet.Puppets());
   }
 
   private String roster(int exitCode, String... words) {

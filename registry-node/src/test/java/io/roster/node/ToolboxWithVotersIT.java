@@ -1,8 +1,5 @@
 package io.roster.node;
 
-import io.roster.node.config.HostPort;
-import io.roster.node.config.NodeOptions;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
@@ -11,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 class ToolboxWithVotersIT {
 
   @Nested
-  class ToolboxWithVoters extends BetweenNodes {
+  class ToolboxWithVoters extends ToolboxOverLoopbackIT {
     @Override
     NodeMode mode() {
       return NodeMode.VOTERS;
@@ -19,19 +16,10 @@ class ToolboxWithVotersIT {
   }
 
   @Nested
-  class ToolboxTurnedOn extends BetweenNodes {
+  class ToolboxTurnedOn extends ToolboxOverLoopbackIT {
     @Override
     NodeMode mode() {
       return NodeMode.TURNED_ON;
-    }
-  }
-
-  abstract static class BetweenNodes extends ToolboxContract {
-    @Override
-    String startOther(Path folder) throws Exception {
-      var options = NodeOptions.loopback("there", HostPort.of(here.gossipAddress()));
-      opened.add(RosterNode.start(options.withQuorum("here"), new Puppet.Puppets()));
-      return "there";
     }
   }
 }

@@ -23,10 +23,11 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
@@ -41,32 +42,45 @@ import org.springframework.core.env.MapPropertySource;
 /**
  * What a node sees of an instance that changes. Registering by hand spares the notice at the end.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RegistrationChangesIT {
 
   private static final ConditionFactory EVENTUALLY =
       await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(1));
 
-  @AutoClose private static RosterNode node;
+  private RosterNode node;
+  private String[] properties;
+  private ApplicationContextRunner runner;
 
-  @BeforeAll
-  static void startNode() throws Exception {
-    node = RosterNode.builder(NodeOptions.loopback("a").withClientOwns("services/")).start();
-    assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
+  /** {@link RegistrationChangesWithVotersIT} repeats these tests in the other modes. */
+  NodeMode mode() {
+    return NodeMode.DEFAULT;
   }
 
-  private final String[] properties = {
-    "spring.application.name=shop",
-    "spring.main.web-application-type=none",
-    "spring.cloud.service-registry.auto-registration.enabled=false",
-    "roster.client.addresses=" + link(),
-    "roster.cloud.enabled=true",
-    "roster.cloud.host=127.0.0.1",
-    "roster.cloud.port=80"
-  };
-  private final ApplicationContextRunner runner =
-      new ApplicationContextRunner()
-          .withConfiguration(AutoConfigurations.of(RosterAutoConfiguration.class))
-          .withPropertyValues(properties);
+  @BeforeAll
+  void startNode() throws Exception {
+    node = mode().start(NodeOptions.loopback("a").withClientOwns("services/"));
+    assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
+    properties =
+        new String[] {
+          "spring.application.name=shop",
+          "spring.main.web-application-type=none",
+          "spring.cloud.service-registry.auto-registration.enabled=false",
+          "roster.client.addresses=" + HostPort.of(node.linkAddress()),
+          "roster.cloud.enabled=true",
+          "roster.cloud.host=127.0.0.1",
+          "roster.cloud.port=80"
+        };
+    runner =
+        new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(RosterAutoConfiguration.class))
+            .withPropertyValues(properties);
+  }
+
+  @AfterAll
+  void stopNode() {
+    node.close();
+  }
 
   @Test
   void the_status_follows_readiness_unless_somebody_has_taken_the_instance_out() {
@@ -75,19 +89,19 @@ class RegistrationChangesIT {
         .run(
             context -> {
               var shop = Instance.registered(context);
-              shop.awaitStatus("STARTING");
+              awaitStatus(shop, "STARTING");
               AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
-              shop.awaitStatus("UP");
+              awaitStatus(shop, "UP");
               AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
-              shop.awaitStatus("OUT_OF_SERVICE");
+              awaitStatus(shop, "OUT_OF_SERVICE");
               shop.setStatus("UP");
-              shop.awaitStatus("OUT_OF_SERVICE");
+              awaitStatus(shop, "OUT_OF_SERVICE");
 
               shop.setStatus("DOWN");
               AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
-              shop.awaitStatus("DOWN");
+              awaitStatus(shop, "DOWN");
               shop.setStatus("UP");
-              shop.awaitStatus("UP");
+              awaitStatus(shop, "UP");
             });
   }
 
@@ -97,7 +111,7 @@ class RegistrationChangesIT {
         context -> {
           var shop = Instance.registered(context);
           AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
-          shop.awaitStatus("UP");
+          awaitStatus(shop, "UP");
         });
   }
 
@@ -129,10 +143,10 @@ class RegistrationChangesIT {
           EVENTUALLY.untilAsserted(() -> assertThat(announced()).isEqualTo(expected));
 
           refresh(context, Map.of("status", "out_of_service"));
-          shop.awaitStatus("OUT_OF_SERVICE");
+          awaitStatus(shop, "OUT_OF_SERVICE");
           shop.registry.deregister(shop.own);
           refresh(context, Map.of("weight", "3"));
-          shop.awaitStatus("UNKNOWN");
+          awaitStatus(shop, "UNKNOWN");
         });
   }
 
@@ -164,7 +178,7 @@ class RegistrationChangesIT {
               }
 
               EVENTUALLY.untilAsserted(() -> assertThat(announced()).containsEntry("weight", "10"));
-              shop.awaitStatus("UP");
+              awaitStatus(shop, "UP");
             });
   }
 
@@ -177,7 +191,7 @@ class RegistrationChangesIT {
     full.run(
         context -> {
           context.getBean(OwnRegistration.class).addActuator();
-          Instance.registered(context).awaitStatus("UP");
+          awaitStatus(Instance.registered(context), "UP");
           EVENTUALLY.untilAsserted(
               () -> assertThat(announced()).containsOnlyKeys("address", "status", "k"));
         });
@@ -198,7 +212,7 @@ class RegistrationChangesIT {
           context.close();
           shop.registry.register(shop.own);
           shop.setStatus("UP");
-          shop.awaitStatus("UNKNOWN");
+          awaitStatus(shop, "UNKNOWN");
         });
   }
 
@@ -214,7 +228,7 @@ class RegistrationChangesIT {
             var shop = Instance.registered(context);
             context.getBean(RosterClient.class).close();
             shop.setStatus("DOWN");
-            shop.awaitStatus("UNKNOWN");
+            awaitStatus(shop, "UNKNOWN");
           });
       assertThat(log.list).singleElement().asString().contains("cannot announce services/shop/");
     } finally {
@@ -285,7 +299,7 @@ class RegistrationChangesIT {
           .run(Instance::registered);
       runner.run(
           context -> {
-            Instance.registered(context).awaitStatus("UP");
+            awaitStatus(Instance.registered(context), "UP");
             EVENTUALLY.untilAsserted(
                 () ->
                     assertThat(log.list)
@@ -309,18 +323,15 @@ class RegistrationChangesIT {
     void setStatus(String status) {
       registry.setStatus(own, status);
     }
-
-    void awaitStatus(String status) {
-      assertThat(registry.<Map<String, String>>getStatus(own)).containsEntry("status", status);
-      EVENTUALLY.until(() -> announced().getOrDefault("status", "UNKNOWN"), status::equals);
-    }
   }
 
-  private static HostPort link() {
-    return HostPort.of(node.linkAddress());
+  private void awaitStatus(Instance shop, String status) {
+    assertThat(shop.registry.<Map<String, String>>getStatus(shop.own))
+        .containsEntry("status", status);
+    EVENTUALLY.until(() -> announced().getOrDefault("status", "UNKNOWN"), status::equals);
   }
 
-  private static Map<String, String> announced() {
+  private Map<String, String> announced() {
     return node.names("services/shop/").stream()
         .map(NameEntry::metadata)
         .findAny()

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -93,17 +94,32 @@ class SpringCloudIT {
 
   @Test
   void a_servlet_application_is_discovered_until_a_second_before_it_closes() {
-    checkLifeOf("servlet");
+    checkLifeOf("servlet", node);
   }
 
   @Test
   @Tag("slow")
   void so_is_a_reactive_application() {
-    checkLifeOf("reactive");
+    checkLifeOf("reactive", node);
   }
 
-  private void checkLifeOf(String type) {
-    node.withBean(Follower.class)
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"VOTERS", "TURNED_ON"})
+  void so_is_an_application_in_a_cluster_with_voters(NodeMode mode) throws Exception {
+    try (var voter = mode.start(NodeOptions.loopback("voter").withClientOwns("services/"))) {
+      var options = mode.beside(voter, NodeOptions.loopback("a").withClientOwns("services/"));
+      checkLifeOf(
+          "servlet",
+          runner
+              .withPropertyValues("roster.cloud.enabled=true")
+              .withBean(NodeOptions.class, () -> options));
+    }
+  }
+
+  private static void checkLifeOf(String type, ApplicationContextRunner callers) {
+    callers
+        .withBean(Follower.class)
         .run(
             caller -> {
               var follower = caller.getBean(Follower.class);

@@ -2,7 +2,7 @@ package io.roster.net.wire;
 
 /**
  * What each version of the nodes adds. Links, gossip, Hazelcast and the voters' log all count by
- * this list, so code asks {@link #isIn} with the version of whoever must understand it.
+ * this list, so code asks {@link #isIn} with the version of the node that must understand it.
  *
  * <ul>
  *   <li>A link has the highest version that both of its ends support. The handshake calls it the
@@ -36,7 +36,7 @@ public enum ClusterFeature {
   /** Leases outlive their node. */
   REPLICATED_LEASES(5),
 
-  /** Watchers hear of changed metadata. Release 4. */
+  /** Watchers are notified of changed metadata. Release 4. */
   METADATA_UPDATES(6),
 
   /** Nodes announce who waits for a name, so that waiters take turns. Release 5. */
@@ -62,6 +62,12 @@ public enum ClusterFeature {
 
   /** A request finds a worker without creating it. */
   FIND_WORKER(8),
+
+  /** Nodes ask each other about owners that may have ended, and report exits outside the log. */
+  OWNER_CHECKS(9),
+
+  /** Nodes tell voters of a newer log or list, and polls for a quorum lease name their list. */
+  LIST_OF_VOTERS(9),
 
   /** The voters' log records its version. */
   LOG_VERSION(9);

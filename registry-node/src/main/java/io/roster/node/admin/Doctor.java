@@ -192,10 +192,31 @@ public final class Doctor {
         findings.isEmpty()
             ? "each present voter has a usable log on disk"
             : (areUsable ? WARNING : "") + String.join("; ", findings);
+    Optional<String> outage = log.outage().map(it -> it + status.remedy());
     return List.of(
-        unless("leader", log.outage().or(status::refusal), log.leader() + " leads the voters"),
+        unless("leader", outage.or(status::refusal), log.leader() + " leads the voters"),
+        examineList(status),
         unless("voters agree", divergence(status), "no voter's state is known to differ"),
         new Check("voter logs", areUsable, logs));
+  }
+
+  /** A change that is under way needs no operator. */
+  private static Check examineList(LogStatus status) {
+    var change = status.change();
+    var faults = new ArrayList<String>();
+    if (!status.otherLogs().isEmpty()) {
+      faults.add("the log of %s is not that of the other voters".formatted(status.otherLogs()));
+    }
+    status.voters().stream()
+        .filter(it -> it.role() == LogStatus.Role.JOINING)
+        .forEach(it -> faults.add("voter " + it.name() + " runs, but does not vote"));
+    boolean isSound = faults.isEmpty() && change.obstacle().isEmpty();
+    change.describe().ifPresent(faults::add);
+    String detail =
+        faults.isEmpty()
+            ? "the voters are " + change.list() + ", as --quorum wishes"
+            : (isSound ? WARNING : "") + String.join("; ", faults);
+    return new Check("voter list", isSound, detail);
   }
 
   private static Optional<String> divergence(LogStatus status) {

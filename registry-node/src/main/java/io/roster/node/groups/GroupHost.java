@@ -50,6 +50,7 @@ final class GroupHost implements Scheduler {
 
   private final ProcessSystem system;
   private final Transport transport;
+  private final RemoteExits exits;
   private final GroupMachine machine;
   private final NameBudget budget;
   private final HeldKeys<GroupId> joined;
@@ -64,7 +65,8 @@ final class GroupHost implements Scheduler {
   GroupHost(ProcessSystem system, Transport transport) {
     this.system = system;
     this.transport = transport;
-    this.machine = new GroupMachine(system.node());
+    this.exits = SignalGateway.of(system).exits();
+    this.machine = new GroupMachine(system.node(), exits::contains);
     this.budget = NameBudget.of(system);
     this.part = Part.start(system, "groups");
     this.host = new Host<>(machine, this, this::perform);
@@ -78,7 +80,6 @@ final class GroupHost implements Scheduler {
 
   /** A link or monitor can report an exit before the member's leave arrives. */
   List<Pid> withoutExited(List<Pid> members) {
-    RemoteExits exits = SignalGateway.of(system).exits();
     return members.stream().anyMatch(exits::contains)
         ? members.stream().filter(it -> !exits.contains(it)).toList()
         : members;
@@ -121,10 +122,24 @@ final class GroupHost implements Scheduler {
   /** Adds a monitor, and runs {@code query} before the first event. */
   synchronized <T> T monitor(Watched what, Pid pid, Function<GroupMachine, T> query) {
     system.requireHere(pid);
+    what.group
+        .map(it -> List.of(new GroupId(what.scope, it)))
+        .orElseGet(machine::keys)
+        .forEach(this::removeExited);
     if (watched.add(what, pid) && !monitors.contains(what, pid)) {
       monitors.put(what, pid, new AtomicBoolean(true));
     }
     return query.apply(machine);
+  }
+
+  /** Their own leave is then ignored, so a monitor gets no event for a member that it never had. */
+  private void removeExited(GroupId key) {
+    for (Pid member : machine.members(key)) {
+      if (exits.contains(member)) {
+        var leave = new GroupChange(key.scope(), key.group(), true, List.of(member));
+        host.handle(new GroupMachine.Received(member.node(), List.of(leave)));
+      }
+    }
   }
 
   synchronized void demonitor(Watched what, Pid pid) {

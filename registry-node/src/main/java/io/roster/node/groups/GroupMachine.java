@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * One node's view of all groups.
@@ -58,6 +59,7 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
   record Notify(GroupChange change, long addedBytes) implements Effect {}
 
   private final NodeId self;
+  private final Predicate<Pid> hasExited;
   private final Set<NodeId> peers = new HashSet<>();
 
   /** Contains no empty group and no node without members. */
@@ -68,8 +70,10 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
   private int unsentPids;
   private long nextFlushNanos = Long.MIN_VALUE;
 
-  GroupMachine(NodeId self) {
+  /** {@code hasExited} tells whether a link or monitor has reported a process's exit. */
+  GroupMachine(NodeId self, Predicate<Pid> hasExited) {
     this.self = self;
+    this.hasExited = hasExited;
   }
 
   @Override
@@ -107,11 +111,10 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
     var group = groups.computeIfAbsent(key, _ -> new HashMap<>(2));
     var members = group.computeIfAbsent(node, _ -> HashMultiset.create(1));
     long before = bytes(key, members);
+    var changed = new ArrayList<Pid>(change.pids().size());
     for (Pid pid : change.pids()) {
-      if (change.isLeave()) {
-        members.remove(pid);
-      } else {
-        members.add(pid);
+      if (change.isLeave() ? members.remove(pid) : !hasExited.test(pid) && members.add(pid)) {
+        changed.add(pid);
       }
     }
     if (members.isEmpty()) {
@@ -120,7 +123,10 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
     if (group.isEmpty()) {
       groups.remove(key);
     }
-    effects.add(new Notify(change, bytes(key, members) - before));
+    if (!changed.isEmpty()) {
+      var actual = new GroupChange(key.scope, key.group, change.isLeave(), changed);
+      effects.add(new Notify(actual, bytes(key, members) - before));
+    }
   }
 
   /** A repeated join takes a reference in each list of the members. */
@@ -178,6 +184,16 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
 
   List<GroupId> keys() {
     return List.copyOf(groups.keySet());
+  }
+
+  /** The groups with a member that is not known to have exited. */
+  List<GroupId> liveKeys() {
+    return keys().stream()
+        .filter(
+            key ->
+                groups.getOrDefault(key, Map.of()).values().stream()
+                    .anyMatch(it -> !it.stream().allMatch(hasExited)))
+        .toList();
   }
 
   /** How many times {@code pid} has joined. */

@@ -53,7 +53,7 @@ public final class Groups {
 
   /** The scopes that have members, sorted. */
   public List<String> scopes() {
-    return host.read(GroupMachine::keys).stream()
+    return host.read(GroupMachine::liveKeys).stream()
         .map(key -> key.scope().value())
         .distinct()
         .sorted()
@@ -86,7 +86,7 @@ public final class Groups {
 
   /** The groups that have members, sorted. */
   public List<String> groups() {
-    return names(host.read(GroupMachine::keys));
+    return names(host.read(GroupMachine::liveKeys));
   }
 
   /**

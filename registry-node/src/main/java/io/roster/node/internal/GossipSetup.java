@@ -1,10 +1,12 @@
 package io.roster.node.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.patience.PatientTests;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.membership.internal.crypto.Keyring;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -40,6 +43,9 @@ public final class GossipSetup implements AutoCloseable {
   private static final Logger LOG = Loggers.of(GossipSetup.class);
   private static final Duration SEED_TIMEOUT = Duration.ofMillis(1_500);
 
+  /** Short, because a voter that has moved from a dead host waits it out. */
+  private static final Duration VOTER_TIMEOUT = Duration.ofMillis(500);
+
   /** What the development secret gives in the cluster "roster". It is as public as that secret. */
   private static final String DEVELOPMENT_KEY = "PKi1Ur2bHj5vxvQxnZngO+tU5/HrzmRmyPQplFTiSqs=";
 
@@ -50,6 +56,7 @@ public final class GossipSetup implements AutoCloseable {
   private final DnsSeeds seeds;
   private final Optional<NodeTable> table;
   private volatile boolean isClosed;
+  private volatile Supplier<Set<NodeName>> list = Set::of;
 
   /** {@code table} lists further seeds. */
   public GossipSetup(NodeOptions options, Optional<NodeTable> table) throws IOException {
@@ -94,21 +101,41 @@ public final class GossipSetup implements AutoCloseable {
         server.isPresent() ? Optional.of(server.get().resolve()) : Optional.empty());
   }
 
-  /** Chooses an incarnation above all that the seeds and the data directory know. Blocks. */
-  public NodeId chooseId() {
-    var choice =
-        new Incarnations(options.cluster(), keyring, Clock.systemUTC())
-            .choose(options.name(), memory, seeds.find(), SEED_TIMEOUT);
+  /**
+   * Chooses an incarnation above all that the cluster and the data directory know. Blocks. Throws
+   * if this node is a copy of a running voter.
+   */
+  public NodeId chooseId() throws IOException {
+    var incarnations = new Incarnations(options.cluster(), keyring, Clock.systemUTC());
+    var choice = incarnations.choose(options.name(), memory, seeds.find(), SEED_TIMEOUT);
     if (choice.isRejected()) {
       throw new IllegalArgumentException(
           "expected nodes of cluster \"%s\" with the same secret and gossip keys at the seeds, got: a refusal from %s"
               .formatted(
                   options.cluster(), choice.refusedBy().stream().map(HostPort::of).toList()));
     }
+    // Gossip would refuse the copy too, but only after it has opened its store and its log.
+    Optional<Member> voter =
+        choice
+            .last()
+            .filter(it -> options.quorumVoters().contains(options.name()) && it.isUp())
+            .filter(it -> incarnations.answers(it, VOTER_TIMEOUT));
+    if (voter.isPresent()) {
+      HostPort address = HostPort.of(voter.get().gossipAddress());
+      throw new IOException(copyRefusal(options.name(), "at " + address));
+    }
     return choice.id();
   }
 
-  /** Joins the cluster. {@code onReplaced} is called if a newer node has this node's name. */
+  /** Tells the operator of a copy what to do. {@code which} identifies the real voter. */
+  public static String copyRefusal(NodeName name, String which) {
+    return ("expected one voter named %s, got: another one %s, which still answers. To move that"
+            + " voter, stop it first. If this machine is a clone, give it another --name and an"
+            + " empty data directory")
+        .formatted(name, which);
+  }
+
+  /** Joins the cluster. {@code onReplaced} is called if another node has this node's name. */
   public GossipMembership start(NodeId id, Part part, Consumer<NodeId> onReplaced)
       throws IOException {
     var bind = new InetSocketAddress(options.bind(), options.gossipPort());
@@ -125,6 +152,7 @@ public final class GossipSetup implements AutoCloseable {
             .withNextKeys(configuredKeys)
             .withSeeds(this::findSeeds)
             .withBackground(part)
+            .withVoters(name -> options.quorumVoters().contains(name) || list.get().contains(name))
             .onSuperseded(onReplaced);
     var gossip = GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
     if (!options.seeds().isEmpty() || !options.srvNames().isEmpty()) {
@@ -148,6 +176,11 @@ public final class GossipSetup implements AutoCloseable {
       LOG.debug("seeds: cannot read the store: {}", e.getMessage());
     }
     return List.copyOf(all);
+  }
+
+  /** Also refuses copies of the voters in the log's list, which this node may not wish for. */
+  public void protect(Supplier<Set<NodeName>> voters) {
+    list = voters;
   }
 
   /** The search for sick nodes takes its times from gossip. */

@@ -23,6 +23,7 @@ import io.roster.node.fleet.internal.FleetPorts;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.JobMessage;
+import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.groups.internal.PublicationTap;
@@ -42,6 +43,7 @@ import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** What applications use of a node. It is the same in production and in a test cluster. */
 public record NodeServices(
@@ -76,7 +78,10 @@ public record NodeServices(
     var context =
         new NamesContext(system, transport, ports.beforeMonitors(), options.names().resolver());
     var tableEngine = new TableEngine(context, ports.names());
-    var handover = new Handover(context, tableEngine, options, ports.logFolder());
+    boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
+    var handover =
+        new Handover(
+            context, tableEngine, options, ports.logFolder(), awaitsLinks(ports, hasSeeds));
     var names =
         stops.push("names", GlobalNames.start(context, tableEngine, handover, options.names()));
     handover.onLog(version -> version.raiseIfNew(ports.membership()::members));
@@ -118,7 +123,7 @@ public record NodeServices(
             options.dataDirectory(),
             options.messageBytesMax(),
             options.drainTimeout(),
-            !options.seeds().isEmpty() || !options.srvNames().isEmpty(),
+            hasSeeds,
             options.limits().processesMax());
     NodeFleet fleet = stops.push("workers", NodeFleet.start(fleetPorts, ports.storage(), settings));
     // First, because a worker may start a job at once.
@@ -144,6 +149,16 @@ public record NodeServices(
     return new NodeServices(
         ports, budget, listeners, types, names, handover, toolbox, fleet, meters, quorum, replica,
         locks, registry, own);
+  }
+
+  private static BooleanSupplier awaitsLinks(NodePorts ports, boolean hasSeeds) {
+    ProcessSystem system = ports.system();
+    var seeds = new SeedSearch(hasSeeds, system.ticker().nowNanos());
+    return () ->
+        seeds.isWaiting(ports.membership(), system.ticker().nowNanos())
+            || ports.membership().members().stream()
+                .filter(it -> it.isUp() && !it.id().equals(system.node()))
+                .anyMatch(it -> !ports.transport().isLinked(it.id()));
   }
 
   /** Serves the clients at {@code port}. {@code timers} end the polls of their watches. */

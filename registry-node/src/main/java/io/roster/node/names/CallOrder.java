@@ -6,11 +6,16 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.Waits;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a call on a name only when its caller's earlier calls on that name have a result.
@@ -21,6 +26,12 @@ import java.util.function.Supplier;
  */
 final class CallOrder {
 
+  /** The most unhurried calls that another request can find before it. */
+  static final int UNHURRIED_MAX = 256;
+
+  /** Further unhurried calls start at once. */
+  static final int BACKLOG_MAX = 200_000;
+
   private record Key(Object caller, ProcessName name) {}
 
   private final ProcessSystem system;
@@ -30,8 +41,16 @@ final class CallOrder {
 
   private final AtomicInteger waiting = new AtomicInteger();
 
-  CallOrder(ProcessSystem system) {
+  private final Executor executor;
+
+  // Guarded by this.
+  private final SequencedMap<Key, CompletableFuture<Boolean>> backlog = new LinkedHashMap<>();
+  private int unhurried;
+
+  /** {@code executor} starts the calls of the backlog. */
+  CallOrder(ProcessSystem system, Executor executor) {
     this.system = system;
+    this.executor = executor;
   }
 
   /** The number of calls that have not started. */
@@ -48,7 +67,7 @@ final class CallOrder {
   /** Runs {@code call} now, or on the thread that completes the previous one. */
   <T> CompletableFuture<T> submit(ProcessName name, Supplier<CompletableFuture<T>> call) {
     Key key = keyOf(name);
-    CompletableFuture<?> earlier = latest.get(key);
+    CompletableFuture<?> earlier = hurried(key);
     CompletableFuture<T> result;
     if (earlier == null) {
       result = call.get();
@@ -62,9 +81,56 @@ final class CallOrder {
     return result.copy(); // cancelling it must not start the next call
   }
 
+  /**
+   * Like {@link #submit}, for a call that nobody waits for. A mass of them must not delay other
+   * requests, so most wait in a backlog, until their turn or their caller's next call on that name.
+   */
+  <T> void submitUnhurried(ProcessName name, Supplier<CompletableFuture<T>> call) {
+    ProcessRuntime.of(system).onEffect();
+    var turn = new CompletableFuture<Boolean>();
+    var _ =
+        submit(name, () -> turn.thenCompose(_ -> call.get()))
+            .whenCompleteAsync((_, _) -> startNext(), executor);
+    synchronized (this) {
+      if (unhurried >= UNHURRIED_MAX && backlog.size() < BACKLOG_MAX) {
+        backlog.put(keyOf(name), turn);
+        return;
+      }
+      unhurried++;
+    }
+    turn.complete(true);
+  }
+
+  private void startNext() {
+    CompletableFuture<Boolean> turn;
+    synchronized (this) {
+      if (unhurried > UNHURRIED_MAX || backlog.isEmpty()) {
+        unhurried--;
+        return;
+      }
+      turn = backlog.pollFirstEntry().getValue();
+    }
+    turn.complete(true);
+  }
+
+  /** Returns the latest call that has no result, after taking it out of the backlog. */
+  private @Nullable CompletableFuture<?> hurried(Key key) {
+    CompletableFuture<?> result = latest.get(key);
+    if (result != null) {
+      leaveBacklog(key).ifPresent(turn -> turn.complete(true));
+    }
+    return result;
+  }
+
+  private synchronized Optional<CompletableFuture<Boolean>> leaveBacklog(Key key) {
+    var turn = Optional.ofNullable(backlog.remove(key));
+    unhurried += turn.isPresent() ? 1 : 0;
+    return turn;
+  }
+
   /** Blocks until the current caller's calls have a result. Returns false if they still lack it. */
   boolean awaitEarlier(ProcessName name, Duration timeout) {
-    CompletableFuture<?> earlier = latest.get(keyOf(name));
+    CompletableFuture<?> earlier = hurried(keyOf(name));
     return earlier == null || Waits.await(earlier.handle((_, _) -> true), timeout, false);
   }
 

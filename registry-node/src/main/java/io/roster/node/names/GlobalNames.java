@@ -17,6 +17,7 @@ import io.roster.core.process.SendResult;
 import io.roster.core.server.ServerRef;
 import io.roster.net.internal.ListenerQueue;
 import io.roster.net.internal.Waits;
+import io.roster.net.internal.input.MetadataLimit;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.Inline;
@@ -87,7 +88,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   private GlobalNames(NamesPart part) {
     this.part = part;
     gate = StartGate.of(part.system);
-    order = new CallOrder(part.system);
+    order = new CallOrder(part.system, part.searchPart);
     listeners = ListenerQueue.of(part.system, "name listener");
     calls =
         NameCalls.install(
@@ -303,12 +304,12 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
     var _ = order.awaitEarlier(name, timeout());
-    return Waits.await(release(name, pid), options().registerTimeout(), false);
+    return Waits.await(order.submit(name, release(name, pid)), options().registerTimeout(), false);
   }
 
-  /** {@link #unregister} without waiting for the result. */
+  /** {@link #unregister} without waiting for the result. Calls on other names may overtake it. */
   public void unregisterAsync(ProcessName name, Pid pid) {
-    var _ = release(name, pid);
+    order.submitUnhurried(name, release(name, pid));
   }
 
   /** Same as {@link #unregister(ProcessName, Pid)}. */
@@ -345,7 +346,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     Objects.requireNonNull(owner, "owner");
     return claim(name).stream()
         .filter(claim -> claim.owner().equals(owner))
-        .mapToLong(part.replica.table::tokenOf)
+        .mapToLong(part.replica.table::tokenOfOwner)
         .findAny();
   }
 
@@ -467,7 +468,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * Waits until {@code name} has an owner that this node is connected to. So a process that was
    * restarted by an exit signal, even by {@code NoConnection}, does not link to the same end again.
    *
-   * @return the owner; empty on interruption; on timeout, the result of {@link #whereis}
+   * @return the owner; empty on interruption; on timeout, the result of {@link #whereis}, unless
+   *     that is a lease's process that has exited
    */
   public Optional<Pid> await(ProcessName name, Duration timeout) {
     var found = new CompletableFuture<Optional<Pid>>();
@@ -481,7 +483,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
       Thread.currentThread().interrupt();
       return Optional.empty();
     } catch (ExecutionException | TimeoutException e) {
-      return whereis(name);
+      return whereis(name).filter(it -> !part.replica.hasExited(it));
     }
   }
 
@@ -527,6 +529,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     // Invalid arguments must fail on the caller's thread, also if the gate holds the request.
     Objects.requireNonNull(pid, "pid");
     var checked = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
+    MetadataLimit.checkKeys(metadata);
     Supplier<CompletableFuture<Registration>> call =
         () -> gate.submit(() -> part.requests.register(name, pid, checked, mode));
     if (!order.isBusy(name)) {
@@ -540,10 +543,10 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
         name, () -> part.nowNanos() - deadline < 0 ? call.get() : completedFuture(tooLate(name)));
   }
 
-  private CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
+  private Supplier<CompletableFuture<Boolean>> release(ProcessName name, Pid pid) {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(pid, "pid");
-    return order.submit(name, () -> gate.follow(() -> part.requests.unregister(name, pid)));
+    return () -> gate.follow(() -> part.requests.unregister(name, pid));
   }
 
   /** Makes a blocking call after the caller's earlier ones, so that it has its whole timeout. */

@@ -119,15 +119,12 @@ final class NamesPart {
     return context.table.reservation(name).filter(it -> it.owner().equals(pid)).isPresent();
   }
 
-  /** The owner, unless a link to it would fail at once. A lease outlasts its node. */
+  /** The owner, unless a link to it would fail at once. */
   Optional<Pid> reachableOwner(ProcessName name) {
     return replica
         .whereis(name)
-        .filter(
-            it ->
-                it.node().equals(system.node())
-                    || context.transport.isLinked(it.node())
-                    || replica.table.reservations.of(name.value()).isPresent());
+        .filter(it -> !replica.hasExited(it))
+        .filter(it -> it.node().equals(system.node()) || context.transport.isLinked(it.node()));
   }
 
   /** Runs the task whenever a link comes up. It must not block. */

@@ -156,9 +156,10 @@ final class OwnerExits implements ExitHook {
         case NamesInput.Unregister it -> hurry(it.name());
         case NamesInput.Received(_, NamesMessage.Verify(var all)) ->
             all.forEach(it -> hurry(it.name()));
+        case NamesInput.Received(_, NamesMessage.Doubt it) -> hurry(it.claim().name());
         case NamesInput.Received(_, NamesMessage.Contest(var all)) ->
             all.forEach(it -> hurry(it.claim().name()));
-        case NamesInput.Received(_, NamesMessage.Confirm it) when it.isAboutNode() -> {
+        case NamesInput.Received(_, NamesMessage.ConfirmNode _) -> {
           return; // It asks about all exits so far, and the peer repeats it.
         }
         default -> {}

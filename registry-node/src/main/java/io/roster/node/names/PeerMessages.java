@@ -1,5 +1,9 @@
 package io.roster.node.names;
 
+import static io.roster.net.wire.ClusterFeature.OWNER_CHECKS;
+import static io.roster.net.wire.ClusterFeature.VOTERS_LOG;
+
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.transport.Feature;
@@ -56,8 +60,8 @@ final class PeerMessages {
 
   /** Call it on the names thread. */
   void send(List<NodeId> peers, NamesMessage message) {
-    if (message instanceof NamesMessage.OfLog ofLog) {
-      peers.stream().filter(transport::isLinked).forEach(peer -> sendOfLog(peer, ofLog));
+    if (message instanceof NamesMessage.OfLog || message instanceof NamesMessage.Doubt) {
+      peers.stream().filter(transport::isLinked).forEach(peer -> sendByVersion(peer, message));
     } else {
       var frame = frame(message);
       for (var peer : peers) {
@@ -81,13 +85,27 @@ final class PeerMessages {
     };
   }
 
-  private void sendOfLog(NodeId to, NamesMessage.OfLog message) {
-    var bytes =
-        message instanceof NamesMessage.Budget(long limit)
-                && !VoterFrame.isReadBy(to.name(), transport)
-            ? ReleasedPeers.budgetAsDigest(limit)
-            : NamesCodec.encode(message);
-    var _ = writes.send(to, new Frame(Feature.NAMES, bytes));
+  private void sendByVersion(NodeId to, NamesMessage message) {
+    encodeFor(transport.protocol(to.name()), message)
+        .ifPresent(bytes -> writes.send(to, new Frame(Feature.NAMES, bytes)));
+  }
+
+  /** An older release gets the nearest message that it knows, if there is one. */
+  static Optional<ByteString> encodeFor(int version, NamesMessage message) {
+    if (message instanceof NamesMessage.Budget(long limit) && !VOTERS_LOG.isIn(version)) {
+      return Optional.of(ReleasedPeers.budgetAsDigest(limit));
+    }
+    NamesMessage known =
+        OWNER_CHECKS.isIn(version)
+            ? message
+            : switch (message) {
+              case NamesMessage.Doubt it -> new NamesMessage.Verify(List.of(it.claim()));
+              case NamesMessage.ConfirmNode it ->
+                  new NamesMessage.Confirm(it.question(), it.anyClaim());
+              case NamesMessage.Exited _ -> null;
+              default -> message;
+            };
+    return Optional.ofNullable(known).map(NamesCodec::encode);
   }
 
   private Frame frame(NamesMessage message) {

@@ -98,7 +98,18 @@ final class RequestRouter {
     if (mode instanceof Mode.Transfer(Pid from) && hasEnded(name, from)) {
       return completedFuture(new Registration.Refused(name, "nobody holds it"));
     }
-    return register(name, pid, metadata, mode, growth -> refusal(name, mode, growth));
+    var result = register(name, pid, metadata, mode, growth -> refusal(name, mode, growth));
+    return mode instanceof Mode.Update || !pid.node().equals(self)
+        ? result.thenApply(this::withoutExited)
+        : result;
+  }
+
+  /** An update does not verify the owner, and another node may not know of its exit. */
+  private Registration withoutExited(Registration result) {
+    return result instanceof Registration.AlreadyRegistered(ProcessName name, Pid owner)
+            && replica.hasExited(name.value(), owner)
+        ? new Registration.Refused(name, "its owner has exited")
+        : result;
   }
 
   private Optional<String> refusal(ProcessName name, Mode mode, long growth) {
@@ -124,7 +135,7 @@ final class RequestRouter {
     if (obstacle.isPresent()) {
       return completedFuture(new Registration.Refused(name, obstacle.get()));
     }
-    Optional<Pid> worker = replica.workers.whereis(name);
+    Optional<Pid> worker = replica.worker(name);
     if (worker.isPresent() && !(mode instanceof Mode.Replace) && !replica.isRegistered(name)) {
       return completedFuture(
           worker.get().equals(pid)
@@ -173,7 +184,7 @@ final class RequestRouter {
   }
 
   private Optional<String> obstacleToUpdate(ProcessName name) {
-    if (!replica.isRegistered(name) && replica.workers.whereis(name).isPresent()) {
+    if (!replica.isRegistered(name) && replica.worker(name).isPresent()) {
       return Optional.of("it is the name of a worker");
     }
     return context.membership.members().stream()

@@ -68,7 +68,10 @@ public final class Quorum {
     }
   }
 
-  /** The configured voters. Empty if the quorum is not enabled. */
+  /**
+   * The configured voters. While they change, the voters' log may still have others. Empty if the
+   * quorum is not enabled.
+   */
   public SortedSet<NodeName> voters() {
     return tenure.voters();
   }

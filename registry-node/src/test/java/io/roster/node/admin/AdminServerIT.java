@@ -143,7 +143,9 @@ class AdminServerIT {
       throws IOException {
     assertThat(get("/health/ready?voting=1")).contains("200 OK");
     var voter = new LogHealth.Row("a", role, 0L, trouble, false, false);
-    log = Optional.of(new LogHealth("b", List.of(), List.of(voter)));
+    log =
+        Optional.of(
+            new LogHealth("b", List.of(), List.of(voter), List.of("a"), List.of("a"), "", false));
 
     assertThat(get("/health/ready")).contains("200 OK");
     assertThat(get("/health/ready?voting=1"))

@@ -10,6 +10,7 @@ import io.roster.node.admin.NodeView.WorkerRow;
 import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.health.internal.protocol.Symptom;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.LogStatuses;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.List;
 import java.util.Map;
@@ -58,12 +59,14 @@ class DoctorTest {
       LogStatus.Role role, String trouble, boolean lacksDirectory, boolean ok, String detail) {
     var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory, false);
     var status =
-        new LogStatus(
+        LogStatuses.of(
             Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty(), false);
 
     var checks = Doctor.examineLog(status);
 
-    assertThat(checks).map(Check::ok).containsExactly(true, true, ok);
+    assertThat(checks)
+        .map(Check::ok)
+        .containsExactly(true, role == LogStatus.Role.VOTING, true, ok);
     assertThat(checks.getLast().detail()).startsWith(detail);
   }
 
@@ -75,12 +78,12 @@ class DoctorTest {
   void a_voter_whose_state_differs_fails_a_check(LogStatus.Role role, String detail) {
     var seat = new LogStatus.Seat(new NodeName("b"), role, 0, "", false, true);
     var status =
-        new LogStatus(
+        LogStatuses.of(
             Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty(), false);
 
     assertThat(Doctor.examineLog(status))
         .filteredOn(it -> !it.ok())
-        .singleElement()
+        .last()
         .satisfies(it -> assertThat(it.name() + it.detail()).contains("voters agree", detail));
   }
 

@@ -38,7 +38,7 @@ class GroupMachineTest {
 
     SimNode(int number) {
       id = new NodeId(new NodeName("n" + number), 1);
-      machine = new GroupMachine(id);
+      machine = new GroupMachine(id, _ -> false);
     }
 
     void handle(GroupMachine.Input input) {

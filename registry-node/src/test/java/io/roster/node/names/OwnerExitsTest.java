@@ -63,7 +63,7 @@ class OwnerExitsTest {
               engine,
               new NameHistory(system, context.replica, node.membership()));
       var any = new NamesMessage.Registered(new ProcessName("n"), new RegistrationId(node.id(), 1));
-      var question = new NamesInput.Received(node.id(), new NamesMessage.Confirm(-1, any));
+      var question = new NamesInput.Received(node.id(), new NamesMessage.ConfirmNode(1, any));
       int count = 2 * OwnerExits.QUEUED_MAX;
       for (int i = 1; i <= count; i++) {
         exits.onExit(new Pid(node.id(), 1_000 + i), ExitReason.killed());

@@ -13,8 +13,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
 import java.net.Socket;
 import java.nio.channels.DatagramChannel;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
@@ -47,6 +51,17 @@ class HouseRulesTest {
           .resideOutsideOfPackage("io.roster.node.cli..")
           .should(ACCESS_STANDARD_STREAMS)
           .orShould(USE_JAVA_UTIL_LOGGING);
+
+  /** A rename that is not synced can be undone by a power failure, or leave an empty file. */
+  @ArchTest
+  static final ArchRule files_are_renamed_only_by_code_that_syncs_them =
+      noClasses()
+          .that()
+          .haveNameNotMatching(".*\\.(PrivateFiles|DiskFolder)")
+          .should()
+          .callMethod(Files.class, "move", Path.class, Path.class, CopyOption[].class)
+          .orShould()
+          .callMethod(File.class, "renameTo", File.class);
 
   /** Several nodes must be able to run in one JVM. */
   @ArchTest

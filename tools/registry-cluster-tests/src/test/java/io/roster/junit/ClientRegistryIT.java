@@ -17,7 +17,6 @@ import io.roster.net.options.Cookie;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.node.RosterNode;
-import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.RegistryService;
 import java.time.Duration;
@@ -47,6 +46,11 @@ class ClientRegistryIT {
   private final List<RosterNode> nodes = new ArrayList<>();
   private final List<RosterClient> clients = new ArrayList<>();
 
+  /** {@link ClientRegistryWithVotersIT} repeats these tests in the other modes. */
+  Mode mode() {
+    return Mode.DEFAULT;
+  }
+
   @AfterEach
   void stop() {
     clients.forEach(RosterClient::close);
@@ -55,9 +59,9 @@ class ClientRegistryIT {
 
   @Test
   void leases_waits_and_watches_outlive_their_node() throws Exception {
+    var b = start("b", "*");
     var a = start("a", "*");
     var client = connect(a);
-    var b = start("b", "*");
     await().atMost(TIMEOUT).until(() -> client.addresses().size() == 2);
     Lease holder = client.lease(TTL);
     long token = holder.lock("leader", Duration.ZERO).orElseThrow();
@@ -100,8 +104,8 @@ class ClientRegistryIT {
 
   @Test
   void a_leaving_node_hands_over_a_lease_without_waiting_for_its_renewal() throws Exception {
-    var a = start("a", "*");
     var b = start("b", "*");
+    var a = start("a", "*");
     var registry = RegistryService.of(a.system());
     var opened = (RegistryReply.Opened) registry.open(Duration.ofHours(1).toMillis()).get();
     var acquire = new RegistryRequest.Acquire(opened.lease(), "service", false, Map.of(), 0, 0);
@@ -256,13 +260,13 @@ class ClientRegistryIT {
     return services;
   }
 
+  /** With voters, the first node is the only one. */
   private RosterNode start(String name, String... clientOwns) throws Exception {
-    var seeds = nodes.stream().map(it -> HostPort.of(it.gossipAddress())).toList();
+    var options = NodeOptions.loopback(name).withClientOwns(clientOwns);
     nodes.add(
-        RosterNode.start(
-            NodeOptions.loopback(name).withSeeds(seeds).withClientOwns(clientOwns),
-            new Hello(),
-            words.perId));
+        nodes.isEmpty()
+            ? mode().startFirst(options, new Hello(), words.perId)
+            : mode().join(nodes.getFirst(), options, new Hello(), words.perId));
     return nodes.getLast();
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
@@ -16,9 +18,13 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.supervisor.ChildSpec;
 import io.roster.core.supervisor.DynamicSupervisor;
 import io.roster.node.RosterNode;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.names.claim.Resolver;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
-/** The example of "Hand the state to the winner" in {@code docs/registry/names.md}. */
+/** The section "Conflicts" of {@code docs/registry/names.md}. */
 class ConflictGuideTest {
   sealed interface Message {}
 
@@ -84,5 +90,45 @@ class ConflictGuideTest {
           .untilAsserted(
               () -> assertThat(winner.<Long>call(Total::new, timeout).orElseThrow()).isEqualTo(42));
     }
+  }
+
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
+  void a_resolver_may_decide_by_name_and_metadata(Mode mode) {
+    try (var cluster = mode.start(List.of(keepTheFullerRoom("a"), keepTheFullerRoom("b")))) {
+      cluster.split("a");
+      Pid older = own(cluster.node("a"), "orders", 2);
+      var _ = own(cluster.node("a"), "room-7", 2);
+      long now = System.currentTimeMillis();
+      await().until(() -> System.currentTimeMillis() > now);
+      var _ = own(cluster.node("b"), "orders", 5);
+      Pid fuller = own(cluster.node("b"), "room-7", 5);
+
+      cluster.heal();
+
+      for (RosterNode node : cluster.nodes()) {
+        assertThat(node.names().whereis("orders")).contains(older);
+        assertThat(node.names().whereis("room-7")).contains(fuller);
+      }
+    }
+  }
+
+  /** The room with more users wins. For other names, the older owner wins. */
+  private static NodeOptions keepTheFullerRoom(String node) {
+    Resolver byUsers = Resolver.priority("users");
+    Resolver resolver =
+        claims ->
+            claims.getFirst().name().value().startsWith("room-")
+                ? byUsers.winner(claims)
+                : Resolver.KEEP_OLDER.winner(claims);
+    NodeOptions options = Mode.options(node);
+    return options.withNames(options.names().withResolver(resolver));
+  }
+
+  private static Pid own(RosterNode node, String name, int users) {
+    Pid owner = node.system().spawn(self -> self.receive(Void.class));
+    var metadata = Map.of("users", Integer.toString(users));
+    assertThat(node.names().register(new ProcessName(name), owner, metadata))
+        .isInstanceOf(Registration.Registered.class);
+    return owner;
   }
 }

@@ -3,7 +3,10 @@ package io.roster.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
@@ -12,9 +15,11 @@ import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.RosterNode;
+import io.roster.node.groups.GroupEvent;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +78,64 @@ class DeadOwnersTest {
       assertThat(b.groups().members("chats")).isEmpty();
       assertThat(b.names().transfer("chat", owner, spawn(b)))
           .isInstanceOf(Registration.Refused.class);
+      assertThat(b.names().updateMetadata("chat", spawn(b), Map.of()))
+          .isInstanceOf(Registration.Refused.class);
+      assertThat(b.names().register("chat", spawn(cluster.node("c"))))
+          .isInstanceOf(Registration.Refused.class);
+    }
+  }
+
+  @ModeTest
+  void a_group_monitor_never_gets_a_member_whose_exit_signal_came_first(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      RosterNode b = cluster.node("b");
+      Pid early = spawn(a);
+      Pid late = spawn(a);
+      Pid living = spawn(a);
+      var _ = a.groups().join("chats", early);
+      await().atMost(TIMEOUT).until(() -> !b.groups().members("chats").isEmpty());
+      signalExit(early, b);
+      signalExit(late, b);
+      var first = new CompletableFuture<Object>();
+      Pid watcher = b.system().spawn(self -> first.complete(self.receive()));
+
+      assertThat(b.groups().groups()).isEmpty();
+      assertThat(b.groups().monitor("chats", watcher)).isEmpty();
+      var _ = a.groups().join("chats", late);
+      List.of(early, late).forEach(it -> a.groups().leave("chats", it));
+      var _ = a.groups().join("chats", living);
+
+      assertThat(first.join())
+          .isEqualTo(new GroupEvent.Joined("default", "chats", List.of(living)));
+    }
+  }
+
+  @ModeTest
+  void a_worker_whose_exit_signal_came_first_does_not_keep_its_name(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode b = cluster.node("b");
+      var worker = new Pid(new NodeId(new NodeName("far"), 1), 1);
+      var report = new WorkerNames.Update(new ProcessName("chat"), worker.serial(), 1, 1);
+      WorkerNames.of(b.system()).onReport(worker.node(), true, true, List.of(report));
+
+      signalExit(worker, b);
+
+      assertThat(b.names().register("chat", spawn(b))).isInstanceOf(Registration.Registered.class);
+    }
+  }
+
+  @ModeTest
+  void a_wait_does_not_return_the_exited_process_of_a_lease(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode b = cluster.node("b");
+      Opened lease = leaseOf(cluster.node("a"), "web");
+      cluster.settle();
+      assertThat(b.names().await("web", TIMEOUT)).contains(lease.owner());
+
+      signalExit(lease.owner(), b);
+
+      assertThat(b.names().await("web", Duration.ZERO)).isEmpty();
     }
   }
 
@@ -162,8 +225,7 @@ class DeadOwnersTest {
     try (var cluster = mode.start(3)) {
       RosterNode c = cluster.node("c");
       var service = RegistryService.of(cluster.node("a").system());
-      String lease = ((Opened) service.open(60_000).join()).lease();
-      var _ = service.submit(new Acquire(lease, "web", false, Map.of(), 0, 0)).join();
+      String lease = leaseOf(cluster.node("a"), "web").lease();
       cluster.split("c");
       assertThat(c.names().whereis("web")).isPresent();
 
@@ -196,6 +258,13 @@ class DeadOwnersTest {
       Pid next = own(b, "ended");
       assertThat(b.names().names().values()).containsExactly(next, living);
     }
+  }
+
+  private static Opened leaseOf(RosterNode node, String name) {
+    var service = RegistryService.of(node.system());
+    var opened = (Opened) service.open(60_000).join();
+    var _ = service.submit(new Acquire(opened.lease(), name, false, Map.of(), 0, 0)).join();
+    return opened;
   }
 
   /** The release of the process's names never follows, so it is as late as it can be. */

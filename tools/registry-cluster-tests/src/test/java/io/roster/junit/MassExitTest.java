@@ -89,6 +89,31 @@ class MassExitTest {
     assertThat(changed.indexOf(other)).isBetween(0, OWNERS / 2);
   }
 
+  @ModeTest
+  void a_request_overtakes_most_of_the_releases_that_nobody_waits_for() {
+    registerSessions(1, OWNERS);
+    List<ProcessName> changed = Collections.synchronizedList(new ArrayList<>());
+    var _ = cluster.node("b").names().watchAll(event -> changed.add(event.name()));
+    Pid owner = owners.removeFirst();
+    var other = new ProcessName("other");
+
+    var results =
+        behindExits(
+            () -> {
+              for (int i = 0; i < OWNERS; i++) {
+                a.names().unregisterAsync(session(i), owner);
+              }
+              return List.of(register(a, other), register(a, session(OWNERS - 1)));
+            });
+
+    assertThat(results)
+        .map(CompletableFuture::join)
+        .hasOnlyElementsOfType(Registration.Registered.class);
+    await().atMost(ClusterLoop.TIMEOUT).until(() -> changed.size() >= OWNERS + 2);
+    assertThat(changed.indexOf(other)).isBetween(0, OWNERS / 2);
+    assertThat(changed.indexOf(session(OWNERS - 1))).isBetween(0, OWNERS / 2);
+  }
+
   /** The second case is a process whose names are too many for one step. */
   @ModeTest(cases = {"4000, 4000", "1, 12000"})
   void a_request_of_any_node_finds_an_ended_name_free(int processes, int names) {

@@ -2,11 +2,14 @@ package io.roster.junit;
 
 import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
+import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.worker.RosterModule;
@@ -72,6 +75,45 @@ public enum Mode {
               TestCluster.start(
                   Stream.concat(withVoters, Stream.of(options("old"))).toList(), store, modules));
     };
+  }
+
+  /**
+   * Starts a node with real ports. With voters it is the only one, and waits seconds for its first
+   * grant, so tag those runs {@code slow}.
+   */
+  RosterNode startFirst(NodeOptions options, RosterModule... modules) throws NodeStartException {
+    NodeOptions voter = options.withQuorum(options.name().value());
+    return switch (this) {
+      case DEFAULT -> RosterNode.start(options, modules);
+      case VOTERS -> awaitLog(RosterNode.start(voter, modules));
+      case TURNED_ON -> {
+        NodeOptions before =
+            options.storeUrl().map(options("old")::withStore).orElse(options("old"));
+        RosterNode node;
+        try (var old = RosterNode.start(before)) {
+          node = RosterNode.start(seeded(voter, old), modules);
+        }
+        yield awaitLog(node);
+      }
+    };
+  }
+
+  /** Starts a node that does not vote, beside one that {@link #startFirst} has returned. */
+  RosterNode join(RosterNode first, NodeOptions options, RosterModule... modules)
+      throws NodeStartException {
+    NodeOptions joining = seeded(options, first);
+    return RosterNode.start(
+        this == DEFAULT ? joining : joining.withQuorum(first.id().name().value()), modules);
+  }
+
+  private static NodeOptions seeded(NodeOptions options, RosterNode seed) {
+    return options.withSeeds(List.of(HostPort.of(seed.gossipAddress())));
+  }
+
+  private static RosterNode awaitLog(RosterNode node) {
+    var directory = RegistryService.of(node.system()).directory();
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> directory.currentName("any").isEmpty());
+    return node;
   }
 
   /** The last node without the option leaves, so all the others move to the log. */

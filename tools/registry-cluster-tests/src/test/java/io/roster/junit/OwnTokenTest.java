@@ -19,6 +19,9 @@ import io.roster.node.locks.HeldLock;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.engine.LeasedNames;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -53,6 +56,22 @@ class OwnTokenTest {
       assertThat(names.token(NAME, first)).isEmpty();
       assertThat(next()).isEmpty();
       assertThat(cluster.node("b").names().token(NAME, second).orElseThrow()).isGreaterThan(token);
+    }
+  }
+
+  /** The reservation of a lease ends later than its claim. Here it never does. */
+  @ModeTest(onlyWithoutVoters = Difference.LOST_NAME_OF_A_LEASE)
+  void a_process_that_takes_the_name_of_a_lease_does_not_get_its_token(Mode mode) {
+    try (var cluster = mode.start(1)) {
+      RosterNode a = cluster.node("a");
+      var _ = register(a);
+      Claim leased = a.names().claim(NAME).orElseThrow();
+      LeasedNames.of(a.system()).send(new NamesInput.Reserve(leased));
+      Pid taker = spawn(a);
+
+      assertThat(a.names().reRegister(NAME, taker)).isInstanceOf(Registration.Registered.class);
+
+      assertThat(a.names().token(NAME, taker).orElseThrow()).isGreaterThan(leased.epoch());
     }
   }
 

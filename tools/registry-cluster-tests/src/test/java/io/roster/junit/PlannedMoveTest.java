@@ -30,15 +30,15 @@ class PlannedMoveTest {
     return cluster.nodeOf(words.perId, "1");
   }
 
-  @Test
-  void the_successor_gets_the_names_of_the_old_process_and_of_its_children() {
+  @ModeTest
+  void the_successor_gets_the_names_of_the_old_process_and_of_its_children(Mode mode) {
     words.onStart =
         (worker, _) -> {
           Pid child = worker.self().spawnLink(self -> self.receive(Void.class));
           var _ = worker.names().register(new ProcessName("child"), child);
           var _ = worker.names().register(new ProcessName("second"), worker.self().pid());
         };
-    try (var cluster = TestCluster.start(2, words.perId)) {
+    try (var cluster = mode.start(2, words.perId)) {
       String source = start(cluster);
 
       var _ = cluster.node(source).fleet().drain();

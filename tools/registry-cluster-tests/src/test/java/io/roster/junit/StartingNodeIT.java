@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The names of a node that starts. */
 @Timeout(300)
@@ -55,9 +57,21 @@ class StartingNodeIT {
 
   @Test
   void a_ready_node_has_the_names_of_the_other_members(@TempDir Path folder) throws Exception {
+    checkNamesWhenReady(Mode.DEFAULT, folder);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"VOTERS", "TURNED_ON"})
+  void so_it_does_with_voters(Mode mode, @TempDir Path folder) throws Exception {
+    checkNamesWhenReady(mode, folder);
+  }
+
+  private void checkNamesWhenReady(Mode mode, Path folder) throws Exception {
     var words = new Scripted();
     String store = "jdbc:sqlite:" + folder.resolve("store.db");
-    RosterNode a = start(options("a").withStore(store), words.perId);
+    RosterNode a = mode.startFirst(options("a").withStore(store), words.perId);
+    nodes.add(a);
     words.write(a.worker(words.perId, "x"), "runs");
     Pid owner = a.system().spawn(self -> self.receive());
     for (int i = 0; i < 30_000; i += 1_000) {
@@ -68,17 +82,19 @@ class StartingNodeIT {
                   .collect(Collectors.toMap(n -> new ProcessName("n" + n), _ -> owner)));
     }
 
-    RosterNode b =
-        start(options("b").withStore(store).withSeeds(List.of(HostPort.of(a.gossipAddress()))));
+    RosterNode b = mode.join(a, options("b").withStore(store));
+    nodes.add(b);
 
     assertThat(b.names().count("")).isEqualTo(30_001);
   }
 
-  @Test
+  @ModeTest(onlyWithVoters = Difference.FULL_RESTART)
   @Tag("slow")
-  void a_ready_sole_voter_has_the_names_of_its_log(@TempDir Path folder) throws Exception {
+  void a_ready_sole_voter_has_the_names_of_its_log(Mode mode, @TempDir Path folder)
+      throws Exception {
     NodeOptions options = options("a").withQuorum("a").withDataDirectory(folder);
-    RosterNode before = start(options);
+    RosterNode before = mode.startFirst(options);
+    nodes.add(before);
     Lease lease = before.lease(Duration.ofHours(1));
     assertThat(lease.lock("job", Duration.ZERO)).isPresent(); // or the stop would revoke it
     IntStream.range(0, 9_999)

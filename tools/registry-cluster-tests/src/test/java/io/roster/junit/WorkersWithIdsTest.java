@@ -146,9 +146,9 @@ class WorkersWithIdsTest {
     }
   }
 
-  @Test
-  void a_name_and_its_monitor_follow_a_move() throws Exception {
-    try (var cluster = TestCluster.start(2, words.perId)) {
+  @ModeTest
+  void a_name_and_its_monitor_follow_a_move(Mode mode) throws Exception {
+    try (var cluster = mode.start(3, words.perId)) {
       numbers(20).forEach(id -> words.write(cluster.worker(words.perId, id), "x"));
       String id =
           numbers(20).stream()
@@ -172,7 +172,7 @@ class WorkersWithIdsTest {
       LeaveReport report = cluster.node("b").leave();
 
       assertThat(report.workersMoved()).isPositive();
-      assertThat(cluster.nodeOf(words.perId, id)).isEqualTo("a");
+      assertThat(cluster.nodeOf(words.perId, id)).isNotEqualTo("b");
       assertThat(events).singleElement().isInstanceOf(NameEvent.Moved.class);
       assertThat(down).isNotDone();
       cluster.advance(Duration.ofMinutes(3));
@@ -182,9 +182,9 @@ class WorkersWithIdsTest {
     }
   }
 
-  @Test
-  void the_name_of_a_running_id_is_taken_on_every_node() {
-    try (var cluster = TestCluster.start(3, words.perId)) {
+  @ModeTest
+  void the_name_of_a_running_id_is_taken_on_every_node(Mode mode) {
+    try (var cluster = mode.start(3, words.perId)) {
       words.write(cluster.worker(words.perId, "x"), "one");
       cluster.settle();
 
@@ -195,9 +195,9 @@ class WorkersWithIdsTest {
     }
   }
 
-  @Test
-  void an_id_waits_while_another_process_has_its_name() {
-    try (var cluster = TestCluster.start(2, words.perId)) {
+  @ModeTest
+  void an_id_waits_while_another_process_has_its_name(Mode mode) {
+    try (var cluster = mode.start(2, words.perId)) {
       RosterNode node = cluster.node();
       Pid other = Baskets.spawnIdle(node);
       var _ = node.names().register("words/x", other);

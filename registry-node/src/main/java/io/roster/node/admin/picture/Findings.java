@@ -105,6 +105,7 @@ final class Findings {
     status.dispute().ifPresent(_ -> add(true, "bad", "the states of the voters differ"));
     log.voters()
         .forEach(it -> add(it.hasFailed(), "warn", "voter " + it.name() + " cannot use its log"));
+    status.change().describe().ifPresent(text -> add(true, "warn", text));
     log.troubles().forEach(text -> add(true, "warn", text));
   }
 

@@ -116,6 +116,9 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
     if (member.id().name().equals(system.node().name())) {
       return;
     }
+    if (member.isUp() && membership.isVoter(member.id().name())) {
+      transport.admit(member.id());
+    }
     switch (event) {
       case MemberEvent.Up _, MemberEvent.Updated _, MemberEvent.Refuted _ ->
           member.metadata().linkAddress().ifPresent(link -> transport.connect(member.id(), link));

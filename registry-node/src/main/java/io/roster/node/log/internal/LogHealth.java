@@ -6,14 +6,29 @@ import io.roster.node.log.internal.LogStatus.Seat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link LogStatus} for operators. The components are JSON keys.
  *
  * @param leader empty without one
+ * @param voters those of the list, and then the wished ones that do not count yet
+ * @param list the voters that count
+ * @param wish the voters in this node's {@code --quorum}
+ * @param change how the list follows the wish, or empty
+ * @param isChanging whether the leader takes the steps now
  */
-public record LogHealth(String leader, List<String> waitingFor, List<Row> voters) {
+public record LogHealth(
+    String leader,
+    List<String> waitingFor,
+    List<Row> voters,
+    List<String> list,
+    List<String> wish,
+    String change,
+    boolean isChanging) {
+
+  private static final String NO_VOTE = "it does not vote yet";
 
   /**
    * One voter.
@@ -45,7 +60,7 @@ public record LogHealth(String leader, List<String> waitingFor, List<Row> voters
     return new LogHealth(
         leader,
         status.waitingFor().stream().map(NodeName::value).toList(),
-        status.voters().stream()
+        Stream.concat(status.voters().stream(), status.newcomers().stream())
             .map(
                 it ->
                     new Row(
@@ -55,7 +70,11 @@ public record LogHealth(String leader, List<String> waitingFor, List<Row> voters
                         it.trouble(),
                         it.lacksDirectory(),
                         it.differs()))
-            .toList());
+            .toList(),
+        status.change().list().stream().map(NodeName::value).toList(),
+        status.change().wish().stream().map(NodeName::value).toList(),
+        status.change().describe().orElse(""),
+        status.change().isUnderWay());
   }
 
   private static String role(Seat seat, String leader) {
@@ -83,18 +102,23 @@ public record LogHealth(String leader, List<String> waitingFor, List<Row> voters
         .toList();
   }
 
-  /** Why the others cannot rely on the vote of this node. */
+  /**
+   * Why the others cannot rely on the vote of this node. A new voter that waits for other nodes has
+   * no such reason, or a rolling restart would never reach them.
+   */
   public Optional<String> doubtAbout(String node) {
-    return obstacleOf(node).or(() -> voter(node).map(Row::trouble).filter(it -> !it.isEmpty()));
+    return obstacleOf(node)
+        .or(() -> voter(node).map(Row::trouble).filter(it -> !it.isEmpty()))
+        .or(() -> voter(node).filter(it -> isChanging && !it.votes()).map(_ -> NO_VOTE));
   }
 
   /** What a starting node with this name still waits for. */
   public Optional<String> obstacleOf(String node) {
-    Optional<Row> unseated = voter(node).filter(it -> !it.votes());
+    Optional<Row> unseated = voter(node).filter(it -> !it.votes() && list.contains(node));
     return unseated
         .filter(Row::hasFailed)
         .map(it -> "it cannot vote: " + it.trouble)
         .or(this::outage)
-        .or(() -> unseated.map(_ -> "it does not vote yet"));
+        .or(() -> unseated.map(_ -> NO_VOTE));
   }
 }

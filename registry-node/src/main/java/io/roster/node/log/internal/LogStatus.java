@@ -10,17 +10,25 @@ import java.util.stream.Collectors;
  * The voters as one node sees them.
  *
  * @param leader a hint: for a moment, two nodes can each see themselves here
- * @param voters all named voters, by name
+ * @param voters those that count, by name
  * @param copies for each present voter that has read its folder, whether its log has had a batch
  * @param refusal the {@link LogState#refusal} of the voter that this node follows
  * @param isFoundedAgain whether that voter's log has replaced an earlier one
+ * @param doubt why the log may have a successor. The node must then grant nothing, and report no
+ *     lease as ended
+ * @param otherLogs the present voters whose log is not the newest that this node knows
+ * @param newcomers the wished voters that do not count yet
  */
 public record LogStatus(
     Optional<NodeName> leader,
     List<Seat> voters,
     Map<NodeName, Boolean> copies,
     Optional<String> refusal,
-    boolean isFoundedAgain) {
+    boolean isFoundedAgain,
+    Optional<String> doubt,
+    List<NodeName> otherLogs,
+    VoterChange change,
+    List<Seat> newcomers) {
 
   /** What a voter does for the log. */
   public enum Role {
@@ -60,6 +68,15 @@ public record LogStatus(
         .filter(it -> leader.isEmpty() && (it.role == Role.ABSENT || !it.trouble.isEmpty()))
         .map(Seat::name)
         .toList();
+  }
+
+  /**
+   * What an operator can do about {@link #waitingFor}, as a sentence to append. It may be empty.
+   */
+  public String remedy() {
+    return leader.isEmpty() && voters.stream().anyMatch(it -> it.role == Role.ABSENT)
+        ? ". Start the absent voters. If one is lost for good, start an empty node with its name"
+        : "";
   }
 
   /** Whether some voter has trouble, and the present ones without any are no majority. */

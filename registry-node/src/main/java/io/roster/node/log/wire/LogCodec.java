@@ -36,6 +36,8 @@ public final class LogCodec {
   public static final RegistryWire<LogRecord> RECORDS = new RegistryWire<>(LogRecord.class, TYPES);
   public static final RegistryWire<LogStep> STEPS = new RegistryWire<>(LogStep.class, TYPES);
   public static final RegistryWire<LogImage> IMAGES = new RegistryWire<>(LogImage.class, TYPES);
+  public static final RegistryWire<LogMessage.Seen> SEEN =
+      new RegistryWire<>(LogMessage.Seen.class, TYPES);
   private static final RegistryWire<LogMessage> MESSAGES =
       new RegistryWire<>(LogMessage.class, TYPES);
 

@@ -312,9 +312,10 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       case NamesMessage.Snapshot snapshot -> stream.snapshot(snapshot);
       case NamesMessage.Verify(var all) -> {
         var valid = all.stream().map(store::isValid).toList();
-        state.outbox.send(from, new NamesMessage.Verified(all, valid));
+        state.outbox.send(from, new NamesMessage.Verified(all, valid, false));
       }
-      case NamesMessage.Verified(var all, var valid) -> verified(stream, all, valid);
+      case NamesMessage.Doubt doubt -> doubted(from, doubt);
+      case NamesMessage.Verified reply -> verified(stream, reply);
       case NamesMessage.Contest(var all) -> {
         if (!stream.hasDigest()) {
           startSync(from); // the verdicts wait for the peer's claims
@@ -332,12 +333,33 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     all.forEach(action);
   }
 
-  private void verified(PeerStream stream, List<Registered> registered, List<Boolean> valid) {
+  /** The record of a lease decides about its names, and a lock keeps its token. */
+  private void doubted(NodeId from, NamesMessage.Doubt doubt) {
+    Registered asked = doubt.claim();
+    Claim mine =
+        state.own.claim(asked.name()).filter(it -> it.id().equals(asked.id())).orElse(null);
+    if (mine != null && reservation(mine.name()).isEmpty()) {
+      if (doubt.isReplaced() || state.isReplaced(mine)) {
+        release(mine);
+      } else if (mine.epoch() <= doubt.floor() && !Claim.isLock(mine.name())) {
+        if (state.index.of(mine.name()).size() > 1) {
+          return; // Epochs take part in conflicts, and the peer repeats its question.
+        }
+        state.raiseAbove(mine, doubt.floor());
+      }
+    }
+    state.outbox.send(
+        from, new NamesMessage.Verified(List.of(asked), List.of(store.isValid(asked)), true));
+  }
+
+  private void verified(PeerStream stream, NamesMessage.Verified reply) {
+    List<Registered> registered = reply.registrations();
+    List<Boolean> valid = reply.valid();
     for (int i = 0; i < Math.min(registered.size(), valid.size()); i++) {
       var one = registered.get(i);
       if (!valid.get(i)) {
         stream.retract(one.name(), one.id());
-      } else {
+      } else if (reply.endsDoubts()) {
         state.index.confirm(one.name(), one.id());
       }
       store.verified(one, valid.get(i));
@@ -354,7 +376,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     if (nowNanos - lastDigestNanos >= DIGEST_NANOS) {
       lastDigestNanos = nowNanos;
       store.expireVerifications();
-      state.index.former.doubted().forEach(state::verify);
+      state.index.former.doubted().forEach(state::doubt);
       var digest = state.own.digest(false);
       state.outbox.send(state.peers.reachable(), digest);
     }

@@ -1,5 +1,7 @@
 package io.roster.node.names.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
@@ -47,7 +49,19 @@ public sealed interface NamesMessage {
   /** Asks whether registrations of the receiver are still valid. */
   record Verify(List<Registered> registrations) implements NamesMessage {}
 
-  record Verified(List<Registered> registrations, List<Boolean> valid) implements NamesMessage {}
+  /**
+   * Verifies a registration that is older than what the sender's lookups have shown. The receiver
+   * first releases it if it {@code isReplaced}, or else raises its epoch above {@code floor}.
+   */
+  record Doubt(Registered claim, long floor, boolean isReplaced) implements NamesMessage {
+    public Doubt {
+      checkArgument(floor >= 0 && floor < Long.MAX_VALUE, "expected an epoch, got: %s", floor);
+    }
+  }
+
+  /** Only the reply to a {@link Doubt} {@code endsDoubts}. */
+  record Verified(List<Registered> registrations, List<Boolean> valid, boolean endsDoubts)
+      implements NamesMessage {}
 
   /** Reports claims of the sender that lose if the receiver confirms its own. */
   record Contest(List<Dispute> disputes) implements NamesMessage {}
@@ -105,22 +119,20 @@ public sealed interface NamesMessage {
   /** The bytes of names that the sender's heap can hold. Sent each second. */
   record Budget(long limitBytes) implements OfLog {}
 
-  /**
-   * Asks whether an owner on the receiver still runs. There is no reply if it does not.
-   *
-   * @param question a negative one asks whether the log has all exits of the receiver so far
-   */
-  record Confirm(long question, Registered claim) implements OfLog {
-    public boolean isAboutNode() {
-      return question < 0;
-    }
-  }
+  /** Asks whether an owner on the receiver still runs. There is no reply if it does not. */
+  record Confirm(long question, Registered claim) implements OfLog {}
 
-  record Confirmed(long question, Registered claim) implements OfLog {
-    public boolean isAboutNode() {
-      return question < 0;
-    }
-  }
+  /**
+   * Asks whether the receiver has a tenure, and the log has all its exits so far. There is no reply
+   * until then. An older node gets a {@link Confirm} for {@code anyClaim} instead.
+   */
+  record ConfirmNode(long question, Registered anyClaim) implements OfLog {}
+
+  /** The reply to either question. */
+  record Confirmed(long question, Registered claim) implements OfLog {}
+
+  /** Processes of the sender whose exit the log cannot commit now. */
+  record Exited(List<Pid> processes) implements OfLog {}
 
   sealed interface LineChange {}
 

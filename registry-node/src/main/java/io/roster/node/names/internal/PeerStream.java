@@ -246,6 +246,7 @@ final class PeerStream {
       case Change.Hold(var claim) -> add(claim);
       case Change.Drop(_, var id) -> {
         state.awaited.dropped(name, id);
+        state.index.former.setReplaced(id, false);
         remove(name);
       }
       case Change.Lost(var lost, var winner) -> {

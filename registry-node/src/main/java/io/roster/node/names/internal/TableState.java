@@ -64,7 +64,7 @@ final class TableState {
             new ClaimTable(self.incarnation(), limits),
             resolver,
             this::rowChanged,
-            this::verify);
+            this::doubt);
     this.own = new OwnStream(self, index.table);
   }
 
@@ -97,6 +97,19 @@ final class TableState {
   /** Asks a remote claim's node whether it is still valid. */
   void verify(Claim claim) {
     outbox.verify(claim.owner().node(), new NamesMessage.Registered(claim.name(), claim.id()));
+  }
+
+  /** Asks a remote claim's node whether lookups may go back to it. */
+  void doubt(Claim claim) {
+    ProcessName name = claim.name();
+    ClaimRow row = index.table.row(name.value());
+    long shown = row == null ? 0 : row.winner().map(Claim::epoch).orElse(0L);
+    outbox.send(
+        claim.owner().node(),
+        new NamesMessage.Doubt(
+            new NamesMessage.Registered(name, claim.id()),
+            Math.max(shown, index.former.floorOf(name)),
+            index.former.isReplaced(claim.id())));
   }
 
   void drop(Claim claim) {
@@ -136,9 +149,13 @@ final class TableState {
         && !Claim.isLock(mine.name())
         && !isReplaced(mine)
         && List.of(mine, rival).containsAll(index.of(mine.name()))) {
-      hold(mine.withEpoch(rival.epoch() + 1));
-      onRaised.accept(mine.name());
+      raiseAbove(mine, rival.epoch());
     }
+  }
+
+  void raiseAbove(Claim mine, long epoch) {
+    hold(mine.withEpoch(epoch + 1));
+    onRaised.accept(mine.name());
   }
 
   /** Whether a local claim has a successor, and only waits to be dropped. */

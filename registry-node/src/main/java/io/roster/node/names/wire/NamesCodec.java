@@ -50,8 +50,11 @@ public final class NamesCodec {
         var verify = frame.getVerifyBuilder();
         registrations.forEach(one -> verify.addRegistrations(encode(one)));
       }
-      case NamesMessage.Verified(var registrations, var valid) -> {
-        var verified = frame.getVerifiedBuilder().addAllStanding(valid);
+      case NamesMessage.Doubt(var claim, long floor, boolean isReplaced) ->
+          frame.getDoubtBuilder().setClaim(encode(claim)).setFloor(floor).setIsReplaced(isReplaced);
+      case NamesMessage.Verified(var registrations, var valid, boolean endsDoubts) -> {
+        var verified =
+            frame.getVerifiedBuilder().addAllStanding(valid).setLeavesDoubts(!endsDoubts);
         registrations.forEach(one -> verified.addRegistrations(encode(one)));
       }
       case NamesMessage.Contest(var disputes) -> {
@@ -84,6 +87,12 @@ public final class NamesCodec {
           frame.getConfirmBuilder().setNumber(question).setClaim(encode(claim));
       case NamesMessage.Confirmed(long question, var claim) ->
           frame.getConfirmedBuilder().setNumber(question).setClaim(encode(claim));
+      case NamesMessage.ConfirmNode(long question, var claim) ->
+          frame.getConfirmNodeBuilder().setNumber(question).setClaim(encode(claim));
+      case NamesMessage.Exited(var processes) ->
+          frame
+              .getExitedBuilder()
+              .addAllProcesses(processes.stream().map(ClaimCodec::encode).toList());
       case NamesMessage.Waiters news -> encode(news, frame);
       case NamesMessage.TransferAnswer answer -> frame.setTransferAnswer(encode(answer));
       case NamesMessage.UnregisterRequest(long request, ProcessName name, var pid) ->
@@ -176,7 +185,12 @@ public final class NamesCodec {
         var verified = frame.getVerified();
         yield new NamesMessage.Verified(
             verified.getRegistrationsList().stream().map(NamesCodec::decode).toList(),
-            verified.getStandingList());
+            verified.getStandingList(),
+            !verified.getLeavesDoubts());
+      }
+      case DOUBT -> {
+        var in = frame.getDoubt();
+        yield new NamesMessage.Doubt(decode(in.getClaim()), in.getFloor(), in.getIsReplaced());
       }
       case CONTEST ->
           new NamesMessage.Contest(
@@ -210,6 +224,12 @@ public final class NamesCodec {
       case CONFIRMED ->
           new NamesMessage.Confirmed(
               frame.getConfirmed().getNumber(), decode(frame.getConfirmed().getClaim()));
+      case CONFIRM_NODE ->
+          new NamesMessage.ConfirmNode(
+              frame.getConfirmNode().getNumber(), decode(frame.getConfirmNode().getClaim()));
+      case EXITED ->
+          new NamesMessage.Exited(
+              frame.getExited().getProcessesList().stream().map(ClaimCodec::decode).toList());
       case WAITERS -> decodeWaiters(frame);
       case TRANSFER_ANSWER -> decode(frame.getTransferAnswer());
       case UNREGISTER_REQUEST -> {

@@ -10,8 +10,9 @@ import java.util.Optional;
  * The quorum as one node sees it. The components are JSON keys.
  *
  * @param held always true if the quorum is not enabled
+ * @param voters those that count
  * @param reachable the voters that have recently renewed this node's lease
- * @param disagreeing the linked nodes that have other voters, or none
+ * @param disagreeing the linked nodes that wish for other voters, or none
  */
 public record QuorumHealth(
     boolean enabled,
@@ -28,7 +29,7 @@ public record QuorumHealth(
     return new QuorumHealth(
         tenure.isEnabled(),
         tenure.isHeld(),
-        names(tenure.voters()),
+        names(tenure.list()),
         names(status.reachableVoters()),
         names(status.disagreeing()));
   }

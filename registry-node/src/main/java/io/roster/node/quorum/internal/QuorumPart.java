@@ -143,18 +143,21 @@ public final class QuorumPart {
 
   private void log(TenureStatus before, TenureStatus now) {
     if (now.isHeld() && !before.isHeld()) {
-      LOG.info("{}: holds the quorum of {}", system.node(), tenure.voters());
+      LOG.info("{}: holds the quorum of {}", system.node(), now.voters());
     } else if (before.isHeld() && !now.isHeld() && !isLeaving) {
       LOG.warn(
           "{}: lost the quorum of {}; its owners of names and locks end",
           system.node(),
-          tenure.voters());
+          now.voters());
+    }
+    if (!before.voters().isEmpty() && !before.voters().equals(now.voters())) {
+      LOG.info("{}: the voters are now {}", system.node(), now.voters());
     }
     if (!before.disagreeing().containsAll(now.disagreeing())) {
-      LOG.error(
-          "{}: nodes {} do not have the voters {}, so a split can give a name two owners."
-              + " An older release without voters can do so at any time."
-              + " Start all nodes with the same --quorum",
+      LOG.warn(
+          "{}: nodes {} do not have the voters {} in --quorum. Start all nodes with the same list."
+              + " Until then the voters do not change, and a node without the option can give a"
+              + " name two owners",
           system.node(),
           now.disagreeing(),
           tenure.voters());

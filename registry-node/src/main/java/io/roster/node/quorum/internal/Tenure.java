@@ -75,8 +75,15 @@ public final class Tenure {
     return !voters.isEmpty();
   }
 
+  /** The configured voters, which are only a wish. */
   public SortedSet<NodeName> voters() {
     return voters;
+  }
+
+  /** The voters that count. */
+  public SortedSet<NodeName> list() {
+    SortedSet<NodeName> known = status.voters();
+    return known.isEmpty() ? voters : known;
   }
 
   /** Reads the clock, so after a pause it is false before {@link #status} changes. */

@@ -10,6 +10,8 @@ import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.proto.quorum.QuorumFrame;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Encodes and decodes the messages of the quorum. */
 public final class QuorumCodec {
@@ -22,10 +24,13 @@ public final class QuorumCodec {
   public static ByteString encode(Addressed addressed) {
     var frame = QuorumFrame.newBuilder().setTo(addressed.incarnation());
     switch (addressed.message()) {
-      case QuorumMessage.Hello(var voters) ->
-          frame.getHelloBuilder().addAllVoters(voters.stream().map(NodeName::value).toList());
-      case QuorumMessage.Renew(long round, int extensions) ->
-          frame.getRenewBuilder().setRound(round).setExtensions(extensions);
+      case QuorumMessage.Hello(var voters) -> frame.getHelloBuilder().addAllVoters(texts(voters));
+      case QuorumMessage.Renew(long round, int extensions, var voters) ->
+          frame
+              .getRenewBuilder()
+              .setRound(round)
+              .setExtensions(extensions)
+              .addAllVoters(texts(voters));
       case QuorumMessage.Grant(long round, var holders) -> {
         var grant = frame.getGrantBuilder().setRound(round);
         holders.forEach(node -> grant.addHolders(IdentityWire.toProto(node)));
@@ -33,6 +38,18 @@ public final class QuorumCodec {
       case QuorumMessage.Leave() -> frame.setLeave(true);
     }
     return VoterFrame.QUORUM.wrap(frame.build().toByteString());
+  }
+
+  private static List<String> texts(Set<NodeName> voters) {
+    return voters.stream().map(NodeName::value).toList();
+  }
+
+  private static Set<NodeName> names(List<String> texts) throws WireException {
+    var voters = new LinkedHashSet<NodeName>();
+    for (String voter : texts) {
+      voters.add(IdentityWire.nodeName(voter));
+    }
+    return voters;
   }
 
   public static Addressed decode(ByteString bytes) throws WireException {
@@ -46,17 +63,13 @@ public final class QuorumCodec {
 
   private static QuorumMessage decode(QuorumFrame frame) throws WireException {
     return switch (frame.getMessageCase()) {
-      case HELLO -> {
-        var voters = new LinkedHashSet<NodeName>();
-        for (String voter : frame.getHello().getVotersList()) {
-          voters.add(IdentityWire.nodeName(voter));
-        }
-        yield new QuorumMessage.Hello(voters);
-      }
+      case HELLO -> new QuorumMessage.Hello(names(frame.getHello().getVotersList()));
       case RENEW -> {
         long extensions = Integer.toUnsignedLong(frame.getRenew().getExtensions());
         yield new QuorumMessage.Renew(
-            frame.getRenew().getRound(), Math.clamp(extensions, 0, TenureTiming.EXTENSIONS_MAX));
+            frame.getRenew().getRound(),
+            Math.clamp(extensions, 0, TenureTiming.EXTENSIONS_MAX),
+            names(frame.getRenew().getVotersList()));
       }
       case GRANT -> {
         var holders = new LinkedHashSet<NodeId>();

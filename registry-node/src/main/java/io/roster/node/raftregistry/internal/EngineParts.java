@@ -18,4 +18,10 @@ record EngineParts(
     TenureQueue queue,
     RegistryData data,
     Replica replica,
-    Consumer<NamesEffect> effects) {}
+    Consumer<NamesEffect> effects) {
+
+  /** Whether this node is among the voters that count. */
+  boolean isVoter() {
+    return log.status().change().list().contains(self.name());
+  }
+}

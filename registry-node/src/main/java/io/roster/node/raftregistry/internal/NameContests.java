@@ -70,6 +70,11 @@ final class NameContests {
     void decided(RegistryDecision decision);
   }
 
+  /** All questions of a node have different numbers, because their replies look alike. */
+  long nextQuestion() {
+    return ++questions;
+  }
+
   void start(ProcessName name, long deadlineNanos, Bid bid) {
     new Contest(name, deadlineNanos, bid).propose();
   }
@@ -161,7 +166,7 @@ final class NameContests {
       } else if (row.token() != 0) {
         finish(last);
       } else {
-        question = ++questions;
+        question = nextQuestion();
         waiting.put(name, question, this);
         ask(new Registered(name, row.winner().orElseThrow().id()), FIRST_CHECK_NANOS);
       }

@@ -8,7 +8,7 @@ import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesMessage;
-import io.roster.node.names.internal.NamesMessage.Confirm;
+import io.roster.node.names.internal.NamesMessage.ConfirmNode;
 import io.roster.node.names.internal.NamesMessage.Confirmed;
 import io.roster.node.names.internal.NamesMessage.Registered;
 import io.roster.node.raftregistry.internal.state.RegistryData.NodeTenure;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,8 +32,7 @@ import java.util.stream.Stream;
  * return only when that node confirms that it has a tenure, and that the log has all its earlier
  * exits. A barrier then brings these exits here.
  *
- * <p>The question is a {@link Confirm} of any of the node's names, with a negative number. A node
- * of release 6 confirms only that name, which at least proves its tenure.
+ * <p>A node of release 6 confirms only one of its names, which at least proves its tenure.
  */
 final class PeerConfirmations {
 
@@ -41,6 +41,7 @@ final class PeerConfirmations {
   private final EngineParts parts;
   private final ShownNames shown;
   private final Set<NodeId> members;
+  private final LongSupplier nextQuestion;
   private final Runnable onShown;
 
   /** For each hidden node. A reply counts only if it was asked for after the latest doubt. */
@@ -49,17 +50,22 @@ final class PeerConfirmations {
   /** The question of each peer, until the exits before it are in the log. */
   private final Map<NodeId, Asked> asked = new HashMap<>();
 
-  private long lastQuestion;
   private boolean isCurrent = true;
   private boolean isRepeatDue;
 
   private record Asked(long question, long exits) {}
 
   /** {@code members} is a live view of the other nodes that are up. */
-  PeerConfirmations(EngineParts parts, ShownNames shown, Set<NodeId> members, Runnable onShown) {
+  PeerConfirmations(
+      EngineParts parts,
+      ShownNames shown,
+      Set<NodeId> members,
+      LongSupplier nextQuestion,
+      Runnable onShown) {
     this.parts = parts;
     this.shown = shown;
     this.members = members;
+    this.nextQuestion = nextQuestion;
     this.onShown = onShown;
   }
 
@@ -124,7 +130,7 @@ final class PeerConfirmations {
   private void hide(NodeId node) {
     if (!node.equals(parts.self()) && parts.data().tenure(node).isPresent()) {
       parts.replica().table.doubts.setUnconfirmed(node, members.contains(node));
-      questions.put(node, --lastQuestion);
+      questions.put(node, nextQuestion.getAsLong());
       shown.hide(node);
     }
   }
@@ -144,7 +150,7 @@ final class PeerConfirmations {
     }
     long number = Objects.requireNonNull(parts.data().row(any.get())).number();
     var claim = new Registered(any.get(), new RegistrationId(node, number));
-    send(node, new Confirm(Objects.requireNonNull(questions.get(node)), claim));
+    send(node, new ConfirmNode(Objects.requireNonNull(questions.get(node)), claim));
     if (!isRepeatDue) {
       isRepeatDue = true;
       parts.thread().after(REPEAT, this::repeat);
@@ -157,7 +163,7 @@ final class PeerConfirmations {
   }
 
   /** The peer repeats its question until it gets the reply. */
-  void asked(NodeId by, Confirm it) {
+  void asked(NodeId by, ConfirmNode it) {
     Asked first = asked.get(by);
     if (first == null || first.question != it.question()) {
       first = new Asked(it.question(), shown.exitCount());
@@ -165,7 +171,7 @@ final class PeerConfirmations {
     }
     if (parts.queue().isOpen() && shown.hasFreedExits(first.exits)) {
       asked.remove(by);
-      send(by, new Confirmed(it.question(), it.claim()));
+      send(by, new Confirmed(it.question(), it.anyClaim()));
     }
   }
 

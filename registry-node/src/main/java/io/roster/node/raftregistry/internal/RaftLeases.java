@@ -138,6 +138,7 @@ final class RaftLeases implements LeaseEngine {
                               .data()
                               .lease(key)
                               .filter(_ -> outcome instanceof LogOutcome.Applied)
+                              .filter(_ -> parts.log().status().doubt().isEmpty())
                               .map(lease -> audit(it, lease))
                               .orElseGet(RegistryReply.Pending::new)));
       case Locate _, Adopt _, Settle _ ->
@@ -236,7 +237,7 @@ final class RaftLeases implements LeaseEngine {
     public void attempt(Acquire request, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
       ProcessName name = LeasedName.of(request);
       var metadata = LeasedName.metadataOf(name, request);
-      Optional<Pid> worker = parts.replica().workers.whereis(name);
+      Optional<Pid> worker = parts.replica().worker(name);
       boolean isOutOfTurn = request.isOutOfTurn() || worker.isPresent();
       boolean isUpdate = holds(key, name);
       long growth = isOutOfTurn && !isUpdate ? 0 : budget.growth(name, metadata);

@@ -24,7 +24,6 @@ import io.roster.node.raftregistry.internal.format.RegistryDecision.Granted;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Refused;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Taken;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Unknown;
-import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -187,7 +186,7 @@ final class RaftNames {
           case Mode.Transfer _ -> IfTaken.TRANSFER;
           case Mode.Update _ -> IfTaken.UPDATE;
         };
-    var metadata = RegistryFormat.encodable(request.metadata());
+    var metadata = request.metadata();
     Optional<Pid> from =
         request.mode() instanceof Mode.Transfer(Pid owner) ? Optional.of(owner) : Optional.empty();
     return new Register(

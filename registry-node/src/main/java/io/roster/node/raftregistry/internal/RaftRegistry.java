@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
@@ -49,7 +48,6 @@ public final class RaftRegistry implements NameEngine {
 
   public final LogVersion version;
   private final NameBudget budget;
-  private final boolean isVoter;
   private final LogPart logPart;
   private final EngineParts parts;
   private final RaftTenures tenures;
@@ -69,15 +67,10 @@ public final class RaftRegistry implements NameEngine {
 
   /** What the engine takes from its node, which may be simulated. */
   public record Setup(
-      NodeId self,
-      Set<NodeName> voters,
-      HybridClock clock,
-      NameBudget budget,
-      Function<LogView, LogPart> log) {}
+      NodeId self, HybridClock clock, NameBudget budget, Function<LogView, LogPart> log) {}
 
   public RaftRegistry(Setup setup, Ports ports) {
     budget = setup.budget();
-    isVoter = setup.voters().contains(setup.self().name());
     logPart = setup.log().apply(view);
     parts =
         new EngineParts(
@@ -90,10 +83,12 @@ public final class RaftRegistry implements NameEngine {
             ports.replica(),
             ports.effects());
     version = new LogVersion(parts.log(), parts.thread());
-    tenures = new RaftTenures(parts, isVoter, this::ownTenureChanged);
+    tenures = new RaftTenures(parts, this::ownTenureChanged);
     shown = new ShownNames(parts);
     names = new RaftNames(parts, shown);
-    peers = new PeerConfirmations(parts, shown, members, this::reviewReadiness);
+    peers =
+        new PeerConfirmations(
+            parts, shown, members, names.contests::nextQuestion, this::reviewReadiness);
     exits = new ExitNotices(parts, shown);
     lapsed = new LapsedLeases(parts, shown);
   }
@@ -134,7 +129,7 @@ public final class RaftRegistry implements NameEngine {
   }
 
   private void announceBudget() {
-    if (isVoter) {
+    if (parts.isVoter()) {
       budget.reserveForVoter(
           parts.data().tenures().stream().mapToLong(it -> it.owners().size()).sum());
     }
@@ -152,14 +147,14 @@ public final class RaftRegistry implements NameEngine {
       case NamesInput.Unregister(long request, var name, Pid pid) ->
           names.unregister(request, name, pid);
       case NamesInput.Exited(Pid pid) -> names.exited(pid);
-      case NamesInput.Received(NodeId from, NamesMessage.Confirm it) when it.isAboutNode() ->
-          peers.asked(from, it);
-      case NamesInput.Received(NodeId from, NamesMessage.Confirmed it) when it.isAboutNode() ->
-          peers.confirmed(from, it);
+      case NamesInput.Received(NodeId from, NamesMessage.ConfirmNode it) -> peers.asked(from, it);
       case NamesInput.Received(NodeId from, NamesMessage.Confirm question) ->
           names.contests.asked(from, question);
-      case NamesInput.Received(_, NamesMessage.Confirmed reply) -> names.contests.confirmed(reply);
-      case NamesInput.Received(NodeId from, NamesMessage.Verified it) -> exits.received(from, it);
+      case NamesInput.Received(NodeId from, NamesMessage.Confirmed reply) -> {
+        names.contests.confirmed(reply);
+        peers.confirmed(from, reply);
+      }
+      case NamesInput.Received(NodeId from, NamesMessage.Exited it) -> exits.received(from, it);
       case NamesInput.Received(NodeId from, NamesMessage.Digest _) ->
           parts.effects().accept(new NamesEffect.ToTenure(new TenureInput.PlainDigest(from)));
       case NamesInput.Received(NodeId from, NamesMessage.Budget _) -> {

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class RaftTenures {
 
   private final EngineParts parts;
-  private final boolean isVoter;
   private final Runnable onChange;
 
   /** When this node first saw each tenure in the log. */
@@ -47,9 +46,8 @@ final class RaftTenures {
   private int extensions;
 
   /** {@code onChange} runs when {@link #own} begins or ends. */
-  RaftTenures(EngineParts parts, boolean isVoter, Runnable onChange) {
+  RaftTenures(EngineParts parts, Runnable onChange) {
     this.parts = parts;
-    this.isVoter = isVoter;
     this.onChange = onChange;
   }
 
@@ -67,7 +65,7 @@ final class RaftTenures {
     }
     parts.replica().table.doubts.renewed(next.untilNanos(), next.otherHolders());
     extend(own.owners().size() / TenureTiming.OWNERS_PER_EXTENSION);
-    if (isVoter) {
+    if (parts.isVoter()) {
       endOmitted(next);
       vouch(next.untilNanos() - TenureTiming.HOLD.toNanos(), List.copyOf(next.otherHolders()));
     }

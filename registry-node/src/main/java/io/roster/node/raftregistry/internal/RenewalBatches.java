@@ -9,6 +9,7 @@ import io.roster.node.leases.internal.protocol.LeaseReplies;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.RenewLeases;
 import io.roster.node.raftregistry.internal.format.RegistryDecision;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.Ended;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Renewed;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Unknown;
 import io.roster.node.raftregistry.internal.format.RegistryFormat;
@@ -110,7 +111,7 @@ final class RenewalBatches {
     return !parts.queue().holdsQuorum() && parts.log().status().leader().isEmpty();
   }
 
-  private static List<RegistryReply> repliesOf(RegistryDecision decision, int count) {
+  private List<RegistryReply> repliesOf(RegistryDecision decision, int count) {
     RegistryReply usual =
         switch (decision) {
           case Renewed it -> new RegistryReply.Done(it.keptToken());
@@ -120,7 +121,10 @@ final class RenewalBatches {
     var replies = new ArrayList<>(Collections.nCopies(count, usual));
     if (decision instanceof Renewed(var ended, _)) {
       ended.forEach(
-          (why, positions) -> positions.forEach(it -> replies.set(it, LeaseReplies.ended(why))));
+          (why, positions) -> {
+            RegistryReply reply = RaftLeases.replyOf(parts.queue().unlessInDoubt(new Ended(why)));
+            positions.forEach(it -> replies.set(it, reply));
+          });
     }
     return List.copyOf(replies);
   }

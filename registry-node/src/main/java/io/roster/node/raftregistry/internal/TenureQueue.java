@@ -7,14 +7,19 @@ import io.roster.core.time.Timers;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
+import io.roster.node.raftregistry.internal.format.RegistryCommand.Register;
+import io.roster.node.raftregistry.internal.format.RegistryCommand.Take;
 import io.roster.node.raftregistry.internal.format.RegistryDecision;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.Ended;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Refused;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.TooEarly;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Unknown;
 import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -89,6 +94,12 @@ final class TenureQueue {
       case LogOutcome.Refused(String cause) -> new Refused(NodeCondition.UNDECIDED + cause);
       case LogOutcome.Unknown(String cause) -> new Unknown(NodeCondition.UNDECIDED + cause);
     };
+  }
+
+  /** A lease that this log does not know may be alive in its successor. */
+  RegistryDecision unlessInDoubt(RegistryDecision decision) {
+    Optional<String> doubt = log.status().doubt();
+    return doubt.isPresent() && decision instanceof Ended ? new TooEarly(doubt.get()) : decision;
   }
 
   boolean holdsQuorum() {
@@ -183,6 +194,11 @@ final class TenureQueue {
         && sentBytes < SENT_BYTES
         && isOpen()) {
       Proposal next = queued.removeFirst();
+      Optional<String> doubt = log.status().doubt();
+      if (doubt.isPresent() && (next.command instanceof Register || next.command instanceof Take)) {
+        next.then.accept(new TooEarly(doubt.get()));
+        continue;
+      }
       next.bytes = RegistryFormat.COMMANDS.encode(next.command);
       sent.add(next);
       sentBytes += next.bytes.size();
@@ -222,7 +238,7 @@ final class TenureQueue {
     if (outcome instanceof LogOutcome.Applied || !proposal.repeats.getAsBoolean()) {
       sent.remove(proposal);
       sentBytes -= proposal.bytes.size();
-      proposal.then.accept(decisionOf(outcome));
+      proposal.then.accept(unlessInDoubt(decisionOf(outcome)));
     } else {
       send(proposal);
     }

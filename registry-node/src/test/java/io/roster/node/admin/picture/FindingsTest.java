@@ -8,6 +8,7 @@ import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.LogStatuses;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Instant;
 import java.util.List;
@@ -197,7 +198,7 @@ class FindingsTest {
     var seat =
         new LogStatus.Seat(new NodeName("b"), LogStatus.Role.JOINING, 0, "damaged", false, false);
     var log =
-        new LogStatus(
+        LogStatuses.of(
             Optional.of(new NodeName("a")),
             List.of(seat),
             Map.of(),

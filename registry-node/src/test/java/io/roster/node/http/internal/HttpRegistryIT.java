@@ -142,6 +142,40 @@ class HttpRegistryIT {
   }
 
   @Test
+  void metadata_at_the_limits_of_the_codec_is_stored_whole_or_refused() {
+    PortUser holder = holder(user);
+    var metadata = new JsonObject();
+    for (int i = 0; i < 256; i++) {
+      metadata.addProperty(Character.toString(0x100 + i) + (char) (0x9000 - 31 * i), "");
+    }
+    assertThat(holder.send("PUT /v1/names/hash", "{metadata:" + metadata + "}").status())
+        .isEqualTo(200);
+    JsonObject tooMany = metadata.deepCopy();
+    tooMany.addProperty(Character.toString(0x200) + (char) (0x9000 - 31 * 256), "");
+
+    for (String odd : List.of(tooMany.toString(), "{'\\ud800':''}", "{a:'\\udc00'}", "{a:null}")) {
+      holder.send("PUT /v1/names/hash", "{metadata:" + odd + "}").isRefusal(400, "bad_request");
+    }
+
+    assertThat(user.send("GET /v1/names/hash").get("metadata")).isEqualTo(metadata);
+    assertThat(holder.send("DELETE /v1/lease").status()).isEqualTo(200);
+  }
+
+  @Test
+  void only_a_post_can_override_its_method() {
+    PortUser holder = holder(user);
+    PortUser deleting = holder.with("X-HTTP-Method-Override", "DELETE");
+
+    deleting.send("GET /v1/lease").isRefusal(400, "bad_request");
+    deleting.send("PUT /v1/lease").isRefusal(400, "bad_request");
+    holder.with("X-HTTP-Method-Override", "?").send("POST /v1/lease").isRefusal(400, "bad_request");
+    assertThat(holder.send("PUT /v1/lease").status()).isEqualTo(200);
+
+    assertThat(deleting.send("POST /v1/lease").status()).isEqualTo(200);
+    holder.send("PUT /v1/lease").isRefusal(410, "lease_ended");
+  }
+
+  @Test
   void a_lease_owns_names_and_locks_until_it_ends() {
     PortUser first = holder(user);
     PortUser second = holder(user);

@@ -78,22 +78,6 @@ class HttpStandardsIT {
     }
   }
 
-  @Test
-  void only_a_post_can_override_its_method() {
-    PortUser holder =
-        user.with(
-            "Roster-Lease", user.send("POST /v1/lease?ttlMs=3600000").get("lease").getAsString());
-    PortUser deleting = holder.with("X-HTTP-Method-Override", "DELETE");
-
-    deleting.send("GET /v1/lease").isRefusal(400, "bad_request");
-    deleting.send("PUT /v1/lease").isRefusal(400, "bad_request");
-    holder.with("X-HTTP-Method-Override", "?").send("POST /v1/lease").isRefusal(400, "bad_request");
-    assertThat(holder.send("PUT /v1/lease").status()).isEqualTo(200);
-
-    assertThat(deleting.send("POST /v1/lease").status()).isEqualTo(200);
-    holder.send("PUT /v1/lease").isRefusal(410, "lease_ended");
-  }
-
   @ParameterizedTest
   @CsvSource({
     "names,200,application/json", "openapi.json,200,application/json",

@@ -45,7 +45,8 @@ import org.junit.jupiter.api.Test;
 class LogCodecFuzzTest {
   private static final NodeName NAME = new NodeName("a");
   private static final VoterId ID = new VoterId(NAME, 7);
-  private static final Seats SEATS = new Seats(3, List.of(ID), List.of(VoterId.placeholder(NAME)));
+  private static final Seats SEATS =
+      new Seats(3, List.of(ID), List.of(VoterId.placeholder(NAME)), List.of(NAME));
   private static final Lineage LINEAGE = new Lineage(List.of(4L, 5L));
   private static final List<ByteString> ITEMS = List.of(ByteString.copyFromUtf8("item"));
   private static final VoterDisk DISK =
@@ -71,7 +72,9 @@ class LogCodecFuzzTest {
               true,
               Optional.of("too early"),
               List.of(new StateDigest(1, 5, 8, 3, -7)),
+              true,
               true),
+          new LogMessage.Seen(LINEAGE, SEATS),
           Status.unusable(List.of(NAME), ""),
           new Invite(PLEDGE, DISK, LINEAGE),
           PLEDGE,

@@ -24,7 +24,7 @@ class QuorumFuzzTest {
   private static final List<Addressed> SAMPLES =
       Stream.of(
               new QuorumMessage.Hello(Set.of(NODE.name())),
-              new QuorumMessage.Renew(-5, 2),
+              new QuorumMessage.Renew(-5, 2, Set.of(new NodeName("a"))),
               new QuorumMessage.Grant(5, Set.of(NODE)),
               new QuorumMessage.Leave())
           .map(message -> new Addressed(9, message))

@@ -12,6 +12,7 @@ import io.roster.core.time.HybridClock;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.LogStatuses;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.table.ClaimRow;
@@ -69,7 +70,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
             new RegistryData(table, this),
             new Replica(table, WorkerNames.of(system)),
             effects::add);
-    tenures = new RaftTenures(parts, true, () -> {});
+    tenures = new RaftTenures(parts, () -> {});
     shown = new ShownNames(parts);
     names = new RaftNames(parts, shown);
     renew(0, OTHER);
@@ -141,7 +142,8 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public LogStatus status() {
-    return new LogStatus(Optional.empty(), List.of(), Map.of(), Optional.empty(), false);
+    var seat = new LogStatus.Seat(parts.self().name(), LogStatus.Role.VOTING, 0, "", false, false);
+    return LogStatuses.of(Optional.empty(), List.of(seat), Map.of(), Optional.empty(), false);
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.roster.net.membership.ProtocolVersions;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogStatus.Role;
+import io.roster.node.log.internal.LogStatuses;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.RaiseVersion;
@@ -127,7 +128,7 @@ class LogVersionTest {
 
   private static LogStatus status(Role role, boolean isUsed) {
     var seat = new LogStatus.Seat(VOTER, role, 0, "", false, false);
-    return new LogStatus(
+    return LogStatuses.of(
         Optional.of(VOTER), List.of(seat), Map.of(VOTER, isUsed), Optional.empty(), false);
   }
 

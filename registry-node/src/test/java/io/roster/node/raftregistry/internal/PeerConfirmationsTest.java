@@ -11,7 +11,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesMessage;
-import io.roster.node.names.internal.NamesMessage.Confirm;
+import io.roster.node.names.internal.NamesMessage.ConfirmNode;
 import io.roster.node.names.internal.NamesMessage.Confirmed;
 import io.roster.node.names.internal.NamesMessage.Registered;
 import io.roster.node.names.internal.table.NameSpan;
@@ -34,7 +34,8 @@ class PeerConfirmationsTest {
   private final EngineRig rig = new EngineRig(system);
   private final Set<NodeId> members = new HashSet<>(Set.of(OTHER));
   private final PeerConfirmations peers =
-      new PeerConfirmations(rig.parts, rig.shown, members, () -> {});
+      new PeerConfirmations(
+          rig.parts, rig.shown, members, rig.names.contests::nextQuestion, () -> {});
 
   @Test
   void the_names_of_a_node_return_after_its_reply_and_a_barrier() {
@@ -43,7 +44,7 @@ class PeerConfirmationsTest {
     rig.renew(0);
     assertThat(rig.table.doubts.covers(NameSpan.of("n"))).isTrue();
 
-    confirm(sent(Confirm.class).getLast());
+    confirm(sent(ConfirmNode.class).getLast());
     assertThat(rig.table.owner("n")).isNull();
 
     rig.commit();
@@ -54,7 +55,7 @@ class PeerConfirmationsTest {
   void a_reply_from_before_the_latest_doubt_shows_nothing() {
     register("n", REMOTE);
     loseAndRegain();
-    Confirm early = sent(Confirm.class).getLast();
+    ConfirmNode early = sent(ConfirmNode.class).getLast();
     confirm(early);
 
     loseAndRegain();
@@ -69,14 +70,14 @@ class PeerConfirmationsTest {
     register("n", REMOTE);
     loseAndRegain();
     rig.pass(Duration.ofMillis(200));
-    assertThat(sent(Confirm.class)).hasSizeGreaterThan(1);
+    assertThat(sent(ConfirmNode.class)).hasSizeGreaterThan(1);
 
-    confirm(sent(Confirm.class).getFirst());
+    confirm(sent(ConfirmNode.class).getFirst());
     rig.commit();
     rig.effects.clear();
     rig.pass(Duration.ofMillis(200));
 
-    assertThat(sent(Confirm.class)).isEmpty();
+    assertThat(sent(ConfirmNode.class)).isEmpty();
   }
 
   @Test
@@ -87,7 +88,7 @@ class PeerConfirmationsTest {
     peers.review();
 
     assertThat(rig.table.owner("n")).isNull();
-    assertThat(sent(Confirm.class)).isEmpty();
+    assertThat(sent(ConfirmNode.class)).isEmpty();
   }
 
   @Test
@@ -97,7 +98,7 @@ class PeerConfirmationsTest {
     register("first", first);
     register("second", second);
     var question =
-        new Confirm(-1, new Registered(new ProcessName("x"), new RegistrationId(SELF, 1)));
+        new ConfirmNode(1, new Registered(new ProcessName("x"), new RegistrationId(SELF, 1)));
     rig.names.exited(first);
     peers.asked(OTHER, question);
     assertThat(sent(Confirmed.class)).isEmpty();
@@ -114,7 +115,8 @@ class PeerConfirmationsTest {
     rig.tenures.lost();
 
     peers.asked(
-        OTHER, new Confirm(-1, new Registered(new ProcessName("x"), new RegistrationId(SELF, 1))));
+        OTHER,
+        new ConfirmNode(1, new Registered(new ProcessName("x"), new RegistrationId(SELF, 1))));
 
     assertThat(sent(Confirmed.class)).isEmpty();
   }
@@ -131,8 +133,8 @@ class PeerConfirmationsTest {
     peers.setCurrent(true);
   }
 
-  private void confirm(Confirm question) {
-    peers.confirmed(OTHER, new Confirmed(question.question(), question.claim()));
+  private void confirm(ConfirmNode question) {
+    peers.confirmed(OTHER, new Confirmed(question.question(), question.anyClaim()));
   }
 
   private <T extends NamesMessage> List<T> sent(Class<T> type) {

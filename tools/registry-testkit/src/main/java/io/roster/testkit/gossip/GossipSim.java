@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ public final class GossipSim {
 
   private long calmSinceNanos = Long.MAX_VALUE;
   private boolean bytesCounted = true;
+  private Predicate<NodeName> voters = _ -> false;
 
   @FunctionalInterface
   public interface Observer {
@@ -96,6 +98,11 @@ public final class GossipSim {
 
   public void observe(Observer observer) {
     observers.add(observer);
+  }
+
+  /** Makes these names voters on the nodes that start from now on. */
+  public void protect(Predicate<NodeName> names) {
+    voters = names;
   }
 
   /** Disables byte counting, which is faster. */
@@ -273,6 +280,11 @@ public final class GossipSim {
         note(node.id() + " is replaced by " + by);
         node.become(SimNode.State.LEFT);
       }
+      case GossipEffect.Refused(Member voter) -> {
+        note(node.id() + " is refused as a copy of " + voter.id());
+        node.become(SimNode.State.LEFT);
+      }
+      case GossipEffect.CopyFound(NodeId copy, _) -> note(node.id() + " refuses " + copy);
       case GossipEffect.Send _,
           GossipEffect.Echo _,
           GossipEffect.Open _,
@@ -327,6 +339,7 @@ public final class GossipSim {
   }
 
   private SimNode begin(Swim swim, List<InetSocketAddress> seeds) {
+    swim.protect(voters);
     var node = new SimNode(this, swim);
     var before = nodes.put(node.name(), node);
     if (before != null && before.state().isAlive()) {

@@ -70,7 +70,7 @@ class LogDamageTest {
 
     assertThatThrownBy(() -> reopened(folder))
         .isInstanceOf(UnusableLogException.class)
-        .hasMessageContainingAll("simulated/log", "missing", "move the file's folder away");
+        .hasMessageContainingAll("simulated/log", "missing", "rename the file's folder");
     assertThat(folder.exists("log")).isFalse();
   }
 

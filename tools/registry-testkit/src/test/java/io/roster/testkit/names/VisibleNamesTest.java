@@ -55,7 +55,7 @@ class VisibleNamesTest {
   }
 
   @Test
-  void an_owner_that_never_learns_of_its_replacement_is_shown_again_after_that_has_ended() {
+  void an_owner_that_has_missed_its_replacement_learns_of_it_from_a_third_node() {
     c.linked.remove(a.id);
     Pid successor = c.spawn();
     c.register(NAME, successor, new Mode.Replace());
@@ -66,7 +66,8 @@ class VisibleNamesTest {
 
     cluster.runFor(3_500);
 
-    assertThat(b.lookup(NAME).owner()).isEqualTo(owner);
+    assertThat(b.published).doesNotContainKey(NAME);
+    assertThat(a.published).doesNotContainKey(NAME);
   }
 
   @Test

@@ -100,6 +100,39 @@ class QuorumOperationsIT {
   }
 
   @Test
+  void members_and_doctor_show_the_wish_the_list_and_what_a_change_waits_for(@TempDir Path folder)
+      throws Exception {
+    NodeOptions alone = A.withDataDirectory(folder).withQuorum("a");
+    var a = nodes.launch(alone);
+    eventually().until(() -> a.view().readiness().ready());
+    var seed = HostPort.of(a.gossipAddress());
+    var b =
+        nodes.launch(
+            NodeOptions.loopback("b", seed).withDataDirectory(folder).withQuorum("a", "b"));
+
+    eventually()
+        .untilAsserted(
+            () -> {
+              assertThat(run(b, "members"))
+                  .contains("voters are [a], and --quorum wishes for [a, b]", "waits for [a]");
+              assertThat(run(a, "doctor")).containsPattern("voter list +WRONG .*waits for \\[b]");
+              assertThat(request(b, "GET", "/health/ready?voting=1").status()).isEqualTo(200);
+            });
+
+    a.close();
+    var seeds = HostPort.of(b.gossipAddress());
+    var _ =
+        nodes.launch(
+            NodeOptions.loopback("a", seeds).withDataDirectory(folder).withQuorum("a", "b"));
+
+    eventually()
+        .untilAsserted(
+            () ->
+                assertThat(run(b, "doctor"))
+                    .containsPattern("voter list +ok +the voters are \\[a, b], as"));
+  }
+
+  @Test
   void a_new_cluster_asks_for_no_upgrade_and_a_repeated_finish_succeeds() throws Exception {
     var a = nodes.launch(A);
     var seed = HostPort.of(a.gossipAddress());
@@ -146,7 +179,7 @@ class QuorumOperationsIT {
               assertThat(run(b, "doctor"))
                   .containsPattern("voter logs +WRONG +voter a: .*damaged")
                   .contains(damaged.toString());
-              assertThat(b.view().verdict().line()).contains("Then stop voter a,");
+              assertThat(b.view().verdict().line()).contains("sound log, stop voter a,");
               assertThat(a.view().readiness().failing()).contains("it cannot vote");
               String members = run(b, "members");
               String leader = members.contains("b leader") ? "b" : "c";

@@ -30,8 +30,8 @@ class ContestedNameTest {
   private final SimQuorumNode c = cluster.nodes.get(2);
 
   ContestedNameTest() {
-
     runFor(6_000);
+    cluster.makeFollower(2);
   }
 
   private void runFor(long millis) {

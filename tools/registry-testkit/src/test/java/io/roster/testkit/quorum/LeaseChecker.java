@@ -43,6 +43,9 @@ final class LeaseChecker {
   /** False while a split may give a name two owners, and may hide the end of a lease. */
   boolean isExclusive = true;
 
+  /** A founding can forget an end, and its tokens rely on the clocks. Only overlaps then count. */
+  boolean mayLoseChanges;
+
   private final SimCluster cluster;
   private final Set<String> shared = new LinkedHashSet<>();
   private final Map<String, Long> lastTokens = new HashMap<>();
@@ -122,7 +125,7 @@ final class LeaseChecker {
     if (!isExclusive) {
       return;
     }
-    if (before != null) {
+    if (before != null && !mayLoseChanges) {
       assertThat(token).as("the token of %s for %s", holder, name).isEqualTo(before.token());
       return;
     }
@@ -132,7 +135,7 @@ final class LeaseChecker {
         .isEmpty();
     assertThat(token)
         .as("the new token of %s", name)
-        .isGreaterThan(lastTokens.getOrDefault(name, 0L));
+        .isGreaterThan(mayLoseChanges ? 0 : lastTokens.getOrDefault(name, 0L));
     lastTokens.put(name, token);
     grantNanos.put(name, cluster.simulation.nowNanos());
   }
@@ -151,14 +154,14 @@ final class LeaseChecker {
   }
 
   void returned(SimHolder holder) {
-    assertThat(isExclusive).as("%s was renewed after its end", holder).isFalse();
+    assertThat(isExclusive && !mayLoseChanges).as("%s was renewed after its end", holder).isFalse();
   }
 
   private void shown(SimQuorumNode node, Claim claim) {
     cluster.simulation.note(() -> node.id + " shows " + claim);
     long epoch = tenures.merge(List.of(claim.name(), claim.since()), claim.epoch(), Math::min);
     Long before = lastShown.put(List.of(node.id, claim.name().value()), epoch);
-    if (isExclusive && before != null) {
+    if (isExclusive && !mayLoseChanges && before != null) {
       assertThat(epoch)
           .as("what %s shows of %s", node.id, claim.name())
           .isGreaterThanOrEqualTo(before);

@@ -1,5 +1,6 @@
 package io.roster.testkit.quorum;
 
+import static com.google.common.collect.ImmutableSet.toImmutableSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeName;
@@ -32,12 +33,10 @@ class QuorumScheduleTest {
   private static final Duration FAULTS_BEGIN_WITHIN = Duration.ofSeconds(10);
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
-  /** A cluster and its usual split. If {@code isAdding}, every other node has one more voter. */
-  private record Shape(int voters, boolean isAdding, List<Integer> sides) {
-    int votersOf(int node) {
-      return voters + (isAdding ? node % 2 : 0);
-    }
-  }
+  /**
+   * A cluster and its usual split. If {@code isAdding}, every other node wishes for one more voter.
+   */
+  private record Shape(int voters, boolean isAdding, List<Integer> sides) {}
 
   private static final List<Shape> SHAPES =
       List.of(
@@ -93,7 +92,7 @@ class QuorumScheduleTest {
         new QuorumSim(
             simulation,
             shape.sides.size(),
-            shape::votersOf,
+            _ -> shape.voters,
             SimCluster.limitsOf(simulation.seed()),
             /* hasDisks= */ simulation.seed() % 5 != 0);
     cluster.failOnLoggedExceptions();
@@ -102,6 +101,10 @@ class QuorumScheduleTest {
         "all holding the quorum",
         RECOVERY_MAX,
         () -> cluster.nodes.stream().allMatch(node -> node.status.isHeld()));
+    if (shape.isAdding) {
+      var all = cluster.nodes.stream().map(it -> it.id.name()).collect(toImmutableSet());
+      List.of(1, 3).forEach(node -> cluster.restart(node, all));
+    }
     int endMillis =
         schedule.faults().stream().mapToInt(it -> it.atMillis() + it.forMillis()).max().orElse(0);
     boolean hasManyNames = cluster.random.nextInt(3) > 0;
@@ -220,7 +223,7 @@ class QuorumScheduleTest {
     var simulation = cluster.simulation;
     var sides = shuffled(shape, simulation.seed());
     Runnable heal = cluster.split(sides);
-    var deciding = cluster.nodes.stream().filter(node -> hasMajority(node, sides)).toList();
+    var deciding = cluster.nodes.stream().filter(node -> hasMajority(node, shape, sides)).toList();
     simulation.runFor(Duration.ofSeconds(4));
     if (deciding.stream().anyMatch(it -> awaitsChairBeyond(it, deciding))) {
       heal.run();
@@ -262,8 +265,8 @@ class QuorumScheduleTest {
         .isPresent();
   }
 
-  private static boolean hasMajority(SimQuorumNode node, List<Integer> sides) {
-    var votes = sides.subList(0, node.voters.size());
+  private static boolean hasMajority(SimQuorumNode node, Shape shape, List<Integer> sides) {
+    var votes = sides.subList(0, shape.voters);
     return 2 * Collections.frequency(votes, sides.get(QuorumSim.index(node.id))) > votes.size();
   }
 

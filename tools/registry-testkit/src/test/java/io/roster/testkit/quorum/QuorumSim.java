@@ -3,6 +3,7 @@ package io.roster.testkit.quorum;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.junit.internal.SimFolder;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
@@ -76,10 +77,14 @@ final class QuorumSim extends SimCluster {
   }
 
   void restart(int index, Set<NodeName> voters) {
+    restart(index, voters, nodes.get(index).disk);
+  }
+
+  void restart(int index, Set<NodeName> voters, SimFolder disk) {
     var old = nodes.get(index);
     old.crash();
     var id = new NodeId(old.id.name(), old.id.incarnation() + 1);
-    nodes.set(index, new SimQuorumNode(this, id, voters, old.disk));
+    nodes.set(index, new SimQuorumNode(this, id, voters, disk));
     for (int other = 0; other < nodes.size(); other++) {
       routes[index][other].linked.clear();
       routes[index][other].members.clear();
@@ -230,6 +235,12 @@ final class QuorumSim extends SimCluster {
     applied.next().ifPresent(next -> records.put(operation.name(), next));
     var reply = random.nextInt(50) == 0 ? new StoreAnswer.Indeterminate("lost") : applied.answer();
     after(random.nextInt(1, 8), () -> done.accept(reply));
+  }
+
+  /** Whether all nodes run, and nothing is cut. */
+  boolean isWhole() {
+    return nodes.stream().allMatch(SimQuorumNode::isUp)
+        && Stream.of(routes).flatMap(Stream::of).allMatch(it -> it.cuts == 0);
   }
 
   private boolean isOpen(int from, int to) {

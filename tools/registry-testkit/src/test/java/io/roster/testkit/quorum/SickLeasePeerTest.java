@@ -49,6 +49,7 @@ class SickLeasePeerTest {
   @ValueSource(ints = {0, 3})
   void a_lease_leaves_a_host_that_is_set_aside_without_waiting_for_it(int voters) {
     var script = new LeaseScript(voters);
+    script.cluster.makeFollower(2);
     script.open(2, "lease");
     var _ = script.cluster.delay(2, 0, 900);
     setAside(script, 2);

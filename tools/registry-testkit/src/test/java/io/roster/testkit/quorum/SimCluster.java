@@ -100,7 +100,7 @@ abstract class SimCluster {
             _ -> random.nextInt(5) == 0 ? usual : Math.min(usual, least << random.nextInt(4)));
   }
 
-  private static NodeName name(int index) {
+  static NodeName name(int index) {
     return new NodeName(Character.toString('a' + index));
   }
 
@@ -132,6 +132,29 @@ abstract class SimCluster {
   int leader() {
     SimQuorumNode witness = nodes.stream().filter(SimQuorumNode::isUp).findFirst().orElseThrow();
     return index(witness.log.orElseThrow().part().log().status().leader().orElseThrow());
+  }
+
+  /** Has this node hand over if it leads the log. */
+  void makeFollower(int node) {
+    nodes
+        .get(node)
+        .log
+        .ifPresent(
+            it -> {
+              it.part().giveWay(true);
+              simulation.runUntil(
+                  "a follower",
+                  Duration.ofSeconds(5),
+                  () ->
+                      it.part()
+                          .log()
+                          .status()
+                          .leader()
+                          .filter(name -> index(name) != node)
+                          .isPresent());
+              it.part().giveWay(false);
+              simulation.runFor(Duration.ofMillis(100));
+            });
   }
 
   /** The test needs the extension {@link LoggedFailures}. */

@@ -126,6 +126,11 @@ final class SimHolder {
         new RegistryRequest.Renew(id),
         RENEWAL_TIMEOUT_MILLIS,
         reply -> {
+          if (reply instanceof RegistryReply.Done(long kept)
+              && kept != 0
+              && names.values().stream().anyMatch(it -> it.token() > kept)) {
+            lose("the voters have lost a grant");
+          }
           boolean isConfirmed = reply instanceof RegistryReply.Done && isAlive();
           validUntilNanos = isConfirmed ? sentNanos + VALID_NANOS : validUntilNanos;
           cluster.after(isConfirmed ? 1_000 : 100, this::renew);

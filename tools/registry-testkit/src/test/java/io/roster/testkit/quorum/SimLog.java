@@ -65,11 +65,12 @@ final class SimLog implements Transport {
                     () -> cluster.diverging.contains(node.id)),
             voterThread,
             cluster.simulation.fork(),
-            cluster.limits.of(1 << 15, 30));
+            cluster.limits.of(1 << 15, 30),
+            RegistryState.waitForForgottenLeases(longestLease),
+            () -> false);
     var setup =
         new RaftRegistry.Setup(
             node.id,
-            node.voters,
             node.clock,
             new NameBudget(node.id, ports.part(), 1L << 32),
             view -> part = new LogPart(context, this, ports.part(), view));

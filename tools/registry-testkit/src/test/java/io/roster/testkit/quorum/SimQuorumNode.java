@@ -131,6 +131,7 @@ final class SimQuorumNode {
     clients = new SimClientLeases(cluster, this, log.isPresent() ? namesThread : thirdThread);
     tenure = new Host<>(new TenureMachine(id, voters, now), quorumThread, this::performForTenure);
     if (!voters.isEmpty()) {
+      log.orElseThrow().part().onVoters(list -> tenure.send(new TenureInput.Voters(list)));
       tenure.send(new TenureInput.Start());
     }
   }
@@ -337,6 +338,7 @@ final class SimQuorumNode {
           log.orElseThrow().registry.setStarting(false);
         }
         status = next;
+        log.orElseThrow().part().setDissenters(next.disagreeing());
       }
       case TenureEffect.WarnOwners() -> endAll(table.localOwners());
       case TenureEffect.KillOwners() -> {

@@ -304,7 +304,8 @@ class DivergenceTest {
             it.isUsed(),
             it.refusal(),
             change.apply(it.digests()),
-            it.hasDiverged());
+            it.hasDiverged(),
+            it.hasDoubt());
   }
 
   private static List<String> differing(RaftSim cluster) {

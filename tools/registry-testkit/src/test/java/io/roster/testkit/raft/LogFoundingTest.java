@@ -24,8 +24,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(LoggedFailures.class)
 class LogFoundingTest {
@@ -112,7 +110,7 @@ class LogFoundingTest {
   void a_foreign_log_is_named_and_kept_until_the_operator_moves_it() {
     var survivor = cluster.started().node("c");
     Lineage old = survivor.status.lineage();
-    cluster.separate(survivor);
+    cluster.separate(survivor, cluster.outsider());
     cluster.start("a");
     cluster.confirm(cluster.start("b").write());
 
@@ -121,7 +119,8 @@ class LogFoundingTest {
 
     assertThat(survivor.status.lineage()).isEqualTo(old);
     assertThat(cluster.outsider().sees().troubles())
-        .startsWith("voter c: its log is not that of [a, b]");
+        .startsWith("voter c: its log is not that of [a, b]. Keep");
+    assertThat(cluster.node("a").sees().otherLogs()).containsExactly(survivor.name);
     cluster.wipe(survivor);
     cluster.recover();
   }
@@ -134,7 +133,7 @@ class LogFoundingTest {
     cluster.confirm(cluster.start("b").write());
     assertThat(cluster.foundings).containsExactly(false, true);
 
-    cluster.separate(cluster.node("c"));
+    cluster.separate(cluster.node("c"), cluster.outsider());
     cluster.start("a");
     cluster.confirm(cluster.start("b").write());
     cluster.network.heal();
@@ -271,51 +270,103 @@ class LogFoundingTest {
   }
 
   @Test
-  void rolling_restarts_add_and_remove_voters_in_one_log() {
-    var growing = RaftSim.of(1).started();
-    for (String voters : List.of("ab", "abc", "abcd", "abcde", "bcde", "cde", "cd")) {
-      growing.named = RaftSim.names(voters);
-      growing.named.stream()
-          .filter(it -> !growing.nodes.containsKey(it))
-          .forEach(it -> growing.start(it.value()));
-      for (var node : List.copyOf(growing.nodes.values()).reversed()) {
-        growing.restart(node);
-        growing.settle();
-      }
-      growing.recover();
-    }
-    assertThat(growing.foundings).containsExactly(false);
-  }
+  void the_log_that_two_empty_voters_have_displaced_can_be_chosen() {
+    var survivor = cluster.started().node("c");
+    cluster.commit(3);
+    var confirmed = cluster.outsider().view.items.stream().skip(1).toList();
+    cluster.separate(survivor, cluster.outsider());
+    cluster.start("a");
+    cluster.confirm(cluster.start("b").write());
+    cluster.network.heal();
+    cluster.runMillis(5000);
 
-  @ParameterizedTest(name = "the leader stays: {0}")
-  @ValueSource(booleans = {true, false})
-  void one_of_two_voters_continues_alone_without_a_loss_a_wait_or_a_warning(boolean leads) {
-    var two = RaftSim.of(2).started();
-    var warnings = LoggedFailures.warnings();
-    var stays = leads ? two.leader() : two.followers().getFirst();
-    two.commit(3);
-    var confirmed = List.copyOf(two.outsider().view.items);
+    cluster.kill(cluster.node("b"));
+    cluster.start("a");
+    cluster.start("b");
+    cluster.recover();
 
-    var alone = restartAlone(two, stays);
-
-    assertThat(alone.view.items).containsSequence(confirmed);
-    assertThat(two.foundings).containsExactly(false);
-    assertThat(warnings.toString()).doesNotContain("may be lost");
+    assertThat(cluster.foundings).containsExactly(false, false, true);
+    assertThat(cluster.outsider().view.items).containsSequence(confirmed);
   }
 
   @Test
-  void one_of_three_voters_may_lack_changes_if_it_continues_alone() {
-    restartAlone(cluster, cluster.started().leader());
+  void empty_voters_wait_for_the_third_if_another_node_remembers_its_log() {
+    var survivor = cluster.started().node("c");
+    var outsider = cluster.outsider();
+    cluster.nodes.values().forEach(cluster::kill);
 
+    cluster.restart(outsider);
+    var empty = cluster.start("a");
+    cluster.start("b");
+    cluster.runMillis(20_000);
+
+    assertThat(cluster.foundings).containsExactly(false);
+    assertThat(empty.sees().waitingFor()).containsExactly(survivor.name);
+    cluster.restart(survivor);
+    cluster.recover();
     assertThat(cluster.foundings).containsExactly(false, true);
   }
 
-  private static SimLogNode restartAlone(RaftSim sim, SimLogNode voter) {
-    sim.nodes.values().forEach(sim::kill);
-    sim.named = List.of(voter.name);
-    var alone = sim.restart(voter);
-    sim.recover();
-    return alone;
+  @Test
+  void a_replaced_log_grants_nothing_and_stops_for_good_when_it_hears_of_its_successor() {
+    var old = List.of(cluster.started().node("b"), cluster.node("c"));
+    old.forEach(cluster::wipe);
+    cluster.recover();
+    cluster.commit(3);
+    var confirmed = cluster.outsider().view.items.stream().skip(1).toList();
+    cluster.separate(cluster.node("a"), cluster.outsider());
+
+    old.forEach(cluster::restart);
+    cluster.await("a leader", () -> cluster.node("b").sees().leader().isPresent());
+    assertThat(cluster.node("b").sees().doubt().orElseThrow()).contains("without [a]");
+
+    var resume = cluster.stall(it -> it.is(Invite.class));
+    cluster.network.heal();
+    cluster.runMillis(1000);
+    cluster.separate(cluster.node("a"), cluster.outsider());
+    old.forEach(cluster::restart);
+    cluster.runMillis(20_000);
+    assertThat(cluster.anyLeader()).isEmpty();
+
+    resume.run();
+    cluster.network.heal();
+    cluster.recover();
+    assertThat(cluster.node("b").view.items).containsSequence(confirmed);
+  }
+
+  @Test
+  void a_majority_doubts_its_log_for_a_while_but_only_if_all_of_it_has_restarted() {
+    cluster.started().kill(cluster.node("c"));
+    var first = cluster.restart(cluster.node("a"));
+    cluster.settle();
+    assertThat(first.sees().doubt()).isEmpty();
+
+    cluster.kill(cluster.node("b"));
+    var second = cluster.restart(first);
+    cluster.runMillis(20_000);
+    cluster.restart(cluster.node("b"));
+    cluster.settle();
+    cluster.simulation.runFor(RaftSim.DOUBT.minusSeconds(1));
+    assertThat(second.sees().doubt()).isPresent();
+
+    cluster.runMillis(2000);
+    assertThat(second.sees().doubt()).isEmpty();
+  }
+
+  @Test
+  void a_damaged_memory_is_reported_and_replaced() throws IOException {
+    var outsider = cluster.started().outsider();
+    var warnings = LoggedFailures.warnings();
+    try (var file = outsider.disk.open("seen")) {
+      file.write(file.size() - 1, new byte[] {42}, 1);
+      file.sync();
+    }
+
+    var next = cluster.restart(outsider);
+    cluster.settle();
+    cluster.restart(next);
+
+    assertThat(warnings).singleElement().asString().contains("ignores", "damaged");
   }
 
   @Test

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 /** Voters named a, b, c and so on, and one other node, on a simulated network. */
 final class RaftSim {
   static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration DOUBT = Duration.ofSeconds(16);
   static final int SNAPSHOT = 30;
 
   final Simulation simulation;

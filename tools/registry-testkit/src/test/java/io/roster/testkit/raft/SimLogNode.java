@@ -76,7 +76,9 @@ final class SimLogNode implements Transport {
             this::newState,
             voterThread,
             cluster.simulation.fork(),
-            cluster.snapshotEntries);
+            cluster.snapshotEntries,
+            RaftSim.DOUBT,
+            () -> false);
     part = new LogPart(context, this, viewThread, view);
     frames = part.start((_, _) -> {});
   }

@@ -1,6 +1,7 @@
 package io.roster.net.membership.internal.swim;
 
 import io.roster.core.identity.NodeId;
+import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.StreamMessage;
@@ -37,4 +38,10 @@ public sealed interface GossipEffect {
 
   /** Another process has taken this node's name, and the machine has stopped. */
   record Superseded(NodeId by) implements GossipEffect {}
+
+  /** This process is a copy of a voter that still answers, and the machine has stopped. */
+  record Refused(Member voter) implements GossipEffect {}
+
+  /** This node has refused a copy of a voter. */
+  record CopyFound(NodeId copy, InetSocketAddress address) implements GossipEffect {}
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ final class Prober {
   private final SequencedMap<NodeName, Check> waiting = new LinkedHashMap<>();
 
   private long healthLoweredAtNanos = Long.MIN_VALUE / 2;
+  private ObjLongConsumer<Member> onAnswer = (member, probedAtNanos) -> {};
 
   /**
    * How to probe a member.
@@ -132,6 +134,11 @@ final class Prober {
     this.streams = streams;
     this.suspicions = suspicions;
     this.selfPing = selfPing;
+  }
+
+  /** Sets the callback for each successful probe. It gets the time at which the probe began. */
+  void onAnswer(ObjLongConsumer<Member> callback) {
+    onAnswer = callback;
   }
 
   /** Starts the next routine probe. */
@@ -418,6 +425,7 @@ final class Prober {
   private void succeed(long id, Probe probe) {
     context.health.better();
     end(id, probe);
+    onAnswer.accept(probe.target, probe.startNanos);
   }
 
   private void fail(long id, Probe probe) {

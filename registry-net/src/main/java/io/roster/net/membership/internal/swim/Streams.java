@@ -39,6 +39,11 @@ final class Streams {
         : Optional.empty();
   }
 
+  /** Empty unless this node opened the stream for a sync. */
+  Optional<InetSocketAddress> syncPeer(long stream) {
+    return open.get(stream) instanceof ForSync(var peer) ? Optional.of(peer) : Optional.empty();
+  }
+
   boolean isForReconnect(long stream) {
     return open.get(stream) instanceof ForReconnect;
   }

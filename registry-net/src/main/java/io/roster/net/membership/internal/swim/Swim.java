@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,6 +42,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   private final Replies replies;
   private final Reconnect reconnect;
   private final Relays relays;
+  private final VoterCopies copies;
 
   private final SelfPing selfPing;
   private final PauseDetector pauses;
@@ -62,6 +64,8 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     this.relays = new Relays(context);
     this.prober = new Prober(context, view, streams, suspicions, selfPing);
     this.sync = new Sync(context, view, streams);
+    this.copies = new VoterCopies(context, name -> check(name, Prober.Check.URGENT), sync::with);
+    prober.onAnswer(copies::answered);
     this.replies = new Replies(context, local, sync);
     this.reconnect = new Reconnect(context, streams, sync);
   }
@@ -98,6 +102,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     context.nowNanos = nowNanos - pauses.pausedNanos();
     action.run();
     while (!context.isStopped() && context.agenda.runNext(context.nowNanos)) {}
+    copies.admitSuccessors();
     suspicions.updateTimers();
     return context.drainEffects();
   }
@@ -133,6 +138,11 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   /** Sets the callback for each entry that changes or is removed. It runs during the step. */
   public void watch(Consumer<NodeName> watcher) {
     context.table.watch(watcher);
+  }
+
+  /** Sets the names that a later process cannot take while their member answers. */
+  public void protect(Predicate<NodeName> voters) {
+    copies.protect(voters);
   }
 
   public StreamMessage.Digest digest() {
@@ -176,7 +186,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     return suspicions.size();
   }
 
-  /** Whether the machine has stopped, because it has left or was superseded. */
+  /** Whether the machine has stopped, because it has left, or was superseded or refused. */
   public boolean isStopped() {
     return context.isStopped();
   }
@@ -227,6 +237,9 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     var from = packet.from();
     if (from.equals(context.self)) {
       receivedFromSelf(source, packet.body());
+      return;
+    }
+    if (copies.intercepts(source, packet)) {
       return;
     }
     context.contacts.received(from.name(), context.nowNanos);
@@ -298,6 +311,11 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   }
 
   private void received(long stream, StreamMessage message) {
+    if (isFromClaimant(stream, message)) {
+      streams.remove(stream);
+      context.emit(new GossipEffect.Close(stream));
+      return;
+    }
     switch (message) {
       case StreamMessage.Probe(NodeId from, NodeName target) -> probed(stream, from, target);
       case StreamMessage.Alive(NodeId who) -> {
@@ -318,6 +336,17 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
       case StreamMessage.WhoIs(NodeName name) -> sync.whoIs(stream, name);
       case StreamMessage.ThisIs latest -> sync.thisIs(stream, latest);
     }
+  }
+
+  /** Only the messages of a sync can change the view. */
+  private boolean isFromClaimant(long stream, StreamMessage message) {
+    return switch (message) {
+      case StreamMessage.Compare it ->
+          copies.intercepts(it.self().id(), Optional.of(it.self().gossipAddress()));
+      case StreamMessage.Versions it -> copies.intercepts(it.from(), streams.syncPeer(stream));
+      case StreamMessage.Rows it -> copies.intercepts(it.from(), streams.syncPeer(stream));
+      default -> false;
+    };
   }
 
   private void probed(long stream, NodeId from, NodeName target) {

@@ -116,6 +116,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     sockets = Sockets.bind(loop, settings.bind, streams.acceptor());
     var random = RandomGenerator.of("L64X128MixRandom");
     swim = new Swim(settings.initialMember(sockets.port()), settings.options, random);
+    swim.protect(settings.voters);
     view = new PublishedView(swim);
     host = new Host<>(view, scheduler, this::perform);
     saving =
@@ -213,6 +214,11 @@ public final class GossipMembership implements Membership, AutoCloseable {
     Supplier<NodeMetadata> next = () -> GossipSettings.validate(change.apply(self().metadata()));
     var unused = next.get(); // throws to the caller; the gossip thread could only log
     scheduler.execute(() -> step(new GossipInput.Publish(next.get())));
+  }
+
+  /** See {@link GossipSettings#withVoters}. */
+  public boolean isVoter(NodeName name) {
+    return settings.voters.test(name);
   }
 
   /** Probes a member now, for example because its link broke. */
@@ -342,6 +348,11 @@ public final class GossipMembership implements Membership, AutoCloseable {
         LOG.error("{}: stopping gossip: another node with this name has started as {}", id, by);
         settings.onSuperseded.accept(by);
       }
+      case GossipEffect.Refused(Member voter) -> {
+        LOG.error("{}: stopping gossip: {} answers at {}", id, voter.id(), voter.gossipAddress());
+        settings.onSuperseded.accept(voter.id());
+      }
+      case GossipEffect.CopyFound(NodeId copy, var address) -> log.copyFound(copy, address);
     }
   }
 

@@ -3,6 +3,7 @@ package io.roster.net.membership.internal.udp;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Scheduler;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The arguments of {@link GossipMembership#start}. A builder: each method changes this object. */
@@ -30,6 +32,7 @@ public final class GossipSettings {
   Supplier<Keyring> nextKeys;
   Optional<Scheduler> background = Optional.empty();
   Consumer<NodeId> onSuperseded = node -> {};
+  Predicate<NodeName> voters = name -> false;
 
   private GossipSettings(NodeId self, String cluster, Keyring keyring, InetSocketAddress bind) {
     this.self = self;
@@ -94,7 +97,16 @@ public final class GossipSettings {
     return this;
   }
 
-  /** Called on the gossip thread when another process takes this node's name. Must not block. */
+  /** The names that no process can take while their member answers. Asked on any thread. */
+  public GossipSettings withVoters(Predicate<NodeName> voters) {
+    this.voters = voters;
+    return this;
+  }
+
+  /**
+   * Called on the gossip thread when another process has this node's name: a later one that takes
+   * it, or an earlier voter that keeps it. Must not block.
+   */
   public GossipSettings onSuperseded(Consumer<NodeId> onSuperseded) {
     this.onSuperseded = onSuperseded;
     return this;

@@ -1,10 +1,12 @@
 package io.roster.net.membership.internal.udp;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,6 +24,7 @@ final class MembershipLog {
   private final NodeId self;
 
   private final Map<NodeId, Long> suspectedAtNanos = new HashMap<>();
+  private final Map<NodeName, NodeId> lastCopies = new HashMap<>();
 
   MembershipLog(NodeId self) {
     this.self = self;
@@ -63,6 +66,17 @@ final class MembershipLog {
             + " collection, the CPU limit and the load of the machine",
         self,
         paused.toMillis());
+  }
+
+  /** Warns once, because a copy that other members have admitted keeps trying. */
+  void copyFound(NodeId copy, InetSocketAddress address) {
+    boolean isNew = !copy.equals(lastCopies.put(copy.name(), copy));
+    LOG.atLevel(isNew ? Level.WARN : Level.DEBUG)
+        .log(
+            "{}: refused {} at {}, because the voter with that name still answers. Stop that copy",
+            self,
+            copy,
+            address);
   }
 
   private static Level level(long nanos) {

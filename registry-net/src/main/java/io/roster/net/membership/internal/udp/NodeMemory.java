@@ -1,9 +1,12 @@
 package io.roster.net.membership.internal.udp;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.net.InetAddresses;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.internal.PrivateFiles;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.KeyringFile;
@@ -11,7 +14,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -42,9 +44,9 @@ public final class NodeMemory {
 
   /** Creates the directory. Throws {@link IllegalArgumentException} if it is not writable. */
   public NodeMemory checked() {
-    var directory = file.toAbsolutePath().getParent();
+    var directory = PrivateFiles.folderOf(file);
     try {
-      Files.createDirectories(directory);
+      PrivateFiles.createFolders(directory);
       Files.delete(Files.createTempFile(directory, "gossip-", ".try"));
       return this;
     } catch (IOException e) {
@@ -109,10 +111,8 @@ public final class NodeMemory {
       return;
     }
     try {
-      Files.createDirectories(file.toAbsolutePath().getParent());
-      var next = file.resolveSibling(file.getFileName() + ".next");
-      Files.write(next, lines);
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      PrivateFiles.createFolders(PrivateFiles.folderOf(file));
+      PrivateFiles.replace(file, (String.join("\n", lines) + "\n").getBytes(UTF_8));
       failing = false;
     } catch (IOException e) {
       if (!failing) {

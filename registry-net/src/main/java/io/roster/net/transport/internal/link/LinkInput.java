@@ -15,6 +15,9 @@ public sealed interface LinkInput {
   /** Keep a link to {@code peer} or a later incarnation. */
   record Connect(NodeId peer, InetSocketAddress address) implements LinkInput {}
 
+  /** Gossip has admitted this voter: refuse later incarnations until it admits one of those. */
+  record Admit(NodeId voter) implements LinkInput {}
+
   /** Close the link to {@code peer} or an earlier incarnation, and stop dialling it. */
   record Forget(NodeId peer) implements LinkInput {}
 

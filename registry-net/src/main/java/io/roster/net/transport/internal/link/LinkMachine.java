@@ -79,6 +79,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
     effects = new ArrayList<>();
     switch (input) {
       case LinkInput.Connect target -> connect(target);
+      case LinkInput.Admit(var voter) -> slot(voter).admittedIncarnation = voter.incarnation();
       case LinkInput.Forget(var peer) -> forget(peer);
       case LinkInput.Disconnect(var peer, var reason) -> disconnect(peer, reason);
       case LinkInput.Reroute(var peer) -> reroute(peer);
@@ -162,6 +163,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
     var slot = slot(peer);
     if (slot.target == null || slot.target.peer().incarnation() <= peer.incarnation()) {
       slot.target = null;
+      slot.admittedIncarnation = Long.MAX_VALUE;
       effects.add(new LinkEffect.ClearProblem(peer.name()));
       if (slot.link == null) {
         scheduleRemoval(slot);
@@ -296,6 +298,9 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
       refuse(in, RefusalCode.SAME_NAME, "expected a node with another name, got: " + peer);
     } else if (slot.isStale(peer) || (current != null && peer.compareTo(current.peer) < 0)) {
       refuse(in, RefusalCode.STALE, "a later incarnation of " + peer + " is known");
+    } else if (peer.incarnation() > slot.admittedIncarnation) {
+      // A true successor must dial again, and must not take this for a lasting refusal.
+      refuse(in, RefusalCode.CROSSED, "gossip still has an earlier voter named " + peer.name());
     } else if (current == null) {
       slot.link = new Link(in.info().link(), false, peer, in.info().lanes(), in.route());
       slot.link.lanes.put(0, in.connection());

@@ -30,6 +30,9 @@ final class PeerSlot {
 
   long newestIncarnation;
 
+  /** A later incarnation may be a copy of this voter. Other nodes have no such limit. */
+  long admittedIncarnation = Long.MAX_VALUE;
+
   /** Direct attempts that have failed in a row. */
   int failures;
 

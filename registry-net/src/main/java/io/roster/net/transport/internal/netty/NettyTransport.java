@@ -146,6 +146,11 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     links.send(new LinkInput.Connect(peer, address));
   }
 
+  /** Refuses the links of later incarnations of a voter, until one is admitted in its turn. */
+  public void admit(NodeId voter) {
+    links.send(new LinkInput.Admit(voter));
+  }
+
   /** Closes the link to {@code peer} or an earlier incarnation, and stops dialling it. */
   public void forget(NodeId peer) {
     links.send(new LinkInput.Forget(peer));

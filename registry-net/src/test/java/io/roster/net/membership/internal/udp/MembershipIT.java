@@ -342,8 +342,25 @@ class MembershipIT {
         incarnations.choose(name, Optional.of(memory), List.of(seed), Duration.ofSeconds(20));
     var alone = incarnations.choose(name, Optional.of(memory), List.of(), Duration.ofSeconds(1));
 
-    assertThat(choice.id()).isEqualTo(new NodeId(name, 9_000_000_000_001L));
-    assertThat(alone.id()).isEqualTo(new NodeId(name, 9_000_000_000_002L));
+    assertThat(choice.id().incarnation()).isGreaterThan(9_000_000_000_000L);
+    assertThat(alone.id()).isGreaterThan(choice.id());
+  }
+
+  @Test
+  void without_seeds_the_remembered_members_correct_an_old_incarnation(@TempDir Path directory)
+      throws IOException {
+    nodes.startAll("a");
+    nodes.start("b", 9_000_000_000_000L, 0, nodes.node("a").self().gossipAddress());
+    nodes.awaitUp("a", "b");
+    nodes.kill("b");
+    var name = new NodeName("b");
+    var memory = new NodeMemory(directory, name);
+    memory.save(new NodeId(name, 7), List.of(nodes.node("a").self()));
+    var incarnations = new Incarnations("test", Keyring.of(GossipNodes.KEY), Clock.systemUTC());
+
+    var choice = incarnations.choose(name, Optional.of(memory), List.of(), Duration.ofSeconds(20));
+
+    assertThat(choice.id().incarnation()).isGreaterThan(9_000_000_000_000L);
   }
 
   @Test

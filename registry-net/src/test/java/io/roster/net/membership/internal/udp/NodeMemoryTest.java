@@ -8,12 +8,19 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.internal.crypto.Keyring;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,5 +87,22 @@ class NodeMemoryTest {
     Files.write(directory.resolve("gossip-a.txt"), List.of("incarnation " + written));
 
     assertThat(new NodeMemory(directory, NAME).incarnation()).isZero();
+  }
+
+  /** Two of the starts may draw the same step, but not half of them. */
+  @Test
+  void starts_from_the_same_file_with_a_clock_that_is_behind_get_different_incarnations() {
+    var memory = new NodeMemory(directory, NAME);
+    var past = Clock.fixed(Instant.ofEpochMilli(5), ZoneOffset.UTC);
+    var incarnations = new Incarnations("test", Keyring.of(GossipNodes.KEY), past);
+    var saved = new NodeId(NAME, 1_000);
+    var chosen = new HashSet<NodeId>();
+
+    for (int start = 0; start < 10; start++) {
+      memory.saveIncarnation(saved);
+      chosen.add(incarnations.choose(NAME, Optional.of(memory), List.of(), Duration.ZERO).id());
+    }
+
+    assertThat(chosen).hasSizeGreaterThan(5).allMatch(it -> it.compareTo(saved) > 0);
   }
 }

@@ -94,6 +94,24 @@ class LinkMachineTest {
     assertThat(offer(PEER, Optional.of(link))).isEqualTo("replace");
   }
 
+  @Test
+  void a_later_incarnation_of_a_voter_gets_no_link_before_gossip_admits_it() {
+    handle(new LinkInput.Admit(id("m", 1)));
+    link(id("m", 1), "up");
+
+    assertThat(offer(id("m", 2), Optional.empty())).isEqualTo("CROSSED");
+    handle(new LinkInput.Admit(id("m", 2)));
+    assertThat(offer(id("m", 2), Optional.empty())).isEqualTo("replace");
+  }
+
+  @Test
+  void the_successor_of_a_voter_that_has_left_is_accepted() {
+    handle(new LinkInput.Admit(id("m", 1)));
+    handle(new LinkInput.Forget(id("m", 1)));
+
+    assertThat(offer(id("m", 2), Optional.empty())).isEqualTo("accept");
+  }
+
   /** Brings a link into {@code state} and returns its id. */
   private long link(NodeId peer, String state) {
     if (state.equals("inbound")) {

@@ -13,6 +13,7 @@ import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.log.internal.LogHealth;
 import io.roster.node.quorum.internal.QuorumHealth;
 import io.roster.node.raftregistry.internal.LogVersion;
 import java.time.Duration;
@@ -32,6 +33,9 @@ public final class NodeReadiness {
 
   /** How long a starting node waits for its last few links. */
   private static final Duration LINKS_WAIT = Duration.ofSeconds(15);
+
+  /** How long it waits for voters to be removed. */
+  private static final Duration REMOVAL_WAIT = Duration.ofSeconds(30);
 
   private final NodeParts parts;
   private final long startNanos;
@@ -92,7 +96,17 @@ public final class NodeReadiness {
     return parts
         .log()
         .filter(it -> lacksNames || it.leader().isEmpty())
-        .flatMap(it -> it.obstacleOf(parts.system().node().name().value()));
+        .flatMap(it -> it.obstacleOf(parts.system().node().name().value()))
+        .or(this::removalOfVoters);
+  }
+
+  /** An operator stops the removed voters as soon as the last node of the restart is ready. */
+  private Optional<String> removalOfVoters() {
+    return parts
+        .log()
+        .filter(it -> it.isChanging() && it.list().containsAll(it.wish()))
+        .filter(_ -> parts.system().ticker().nowNanos() - startNanos < REMOVAL_WAIT.toNanos())
+        .map(LogHealth::change);
   }
 
   /** A node that is set aside, or too old for the log, must not take the others out of service. */
@@ -146,10 +160,12 @@ public final class NodeReadiness {
   }
 
   private Check replaced() {
-    return parts.replacedBy().isDone()
-        ? new Check(
-            "replaced", false, "by " + parts.replacedBy().join() + ", a newer node with this name")
-        : new Check("replaced", true, "no newer node has this name");
+    if (!parts.replacedBy().isDone()) {
+      return new Check("replaced", true, "no newer node has this name");
+    }
+    NodeId by = parts.replacedBy().join();
+    String kind = by.compareTo(parts.system().node()) < 0 ? "a running voter" : "a newer node";
+    return new Check("replaced", false, "by " + by + ", " + kind + " with this name");
   }
 
   private Check joined() {

@@ -1,5 +1,6 @@
 package io.roster.node.admin.internal.metrics;
 
+import com.google.common.collect.Sets;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,6 +12,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.SystemStats;
@@ -31,10 +33,13 @@ import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.log.internal.LogHealth;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.quorum.internal.QuorumHealth;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -129,7 +134,7 @@ public final class NodeMetrics implements AutoCloseable {
     if (parts.quorum().enabled()) {
       installQuorum(parts::quorum);
     }
-    parts.quorum().voters().forEach(voter -> installVoter(voter, parts::log));
+    installVoters(parts);
     if (parts.hasDatabase()) {
       installStore(parts.fleet().admin());
     } else {
@@ -225,11 +230,24 @@ public final class NodeMetrics implements AutoCloseable {
   private void installQuorum(Supplier<QuorumHealth> quorum) {
     gauge(
         "roster.quorum.held", "1 if the node holds the quorum", () -> quorum.get().held() ? 1 : 0);
-    gauge("roster.quorum.voters", "Configured voters", () -> quorum.get().voters().size());
+    gauge("roster.quorum.voters", "Voters that count", () -> quorum.get().voters().size());
     gauge(
         "roster.quorum.voters.reachable",
         "Voters that have recently renewed this node's lease",
         () -> quorum.get().reachable().size());
+  }
+
+  /** The list can have voters that this node does not wish for, and one of them may lead. */
+  private void installVoters(NodeParts parts) {
+    Tenure tenure = parts.services().quorum();
+    Set<NodeName> installed = ConcurrentHashMap.newKeySet();
+    Runnable follow =
+        () ->
+            Sets.union(tenure.voters(), tenure.list()).stream()
+                .filter(installed::add)
+                .forEach(voter -> installVoter(voter.value(), parts::log));
+    var _ = tenure.onChange(follow);
+    follow.run();
   }
 
   /** One voter's part in the log, as this node sees it. An unknown value is NaN. */

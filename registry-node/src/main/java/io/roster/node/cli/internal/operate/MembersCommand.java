@@ -78,7 +78,7 @@ public final class MembersCommand implements RosterCommand {
       return Json.line(json) + System.lineSeparator();
     }
     return text(members, listed.rows())
-        + (json.has("log") ? voters(Json.read(json.get("log"), LogHealth.class)) : "")
+        + (json.has("log") ? voters(json.getAsJsonObject("log")) : "")
         + verdict.line()
         + System.lineSeparator()
         + listed.hint("members").map(line -> line + System.lineSeparator()).orElse("");
@@ -133,12 +133,18 @@ public final class MembersCommand implements RosterCommand {
     return text.toString();
   }
 
-  /** One line, so that scripts still find one row for each member. */
-  private static String voters(LogHealth log) {
-    return log.voters().stream()
-        .map(
-            it -> it.name() + " " + it.role() + (it.lag() == null ? "" : " (lag " + it.lag() + ")"))
-        .collect(Collectors.joining(", ", "voters: ", System.lineSeparator()));
+  /** No table, so that scripts still find one row for each member. An older node has no change. */
+  private static String voters(JsonObject json) {
+    String change = json.has("change") ? json.get("change").getAsString() : "";
+    return Json.read(json, LogHealth.class).voters().stream()
+            .map(
+                it ->
+                    it.name()
+                        + " "
+                        + it.role()
+                        + (it.lag() == null ? "" : " (lag " + it.lag() + ")"))
+            .collect(Collectors.joining(", ", "voters: ", System.lineSeparator()))
+        + (change.isEmpty() ? "" : change + System.lineSeparator());
   }
 
   private static Object[] cells(NodeView.Members members, NodeView.MemberRow member) {

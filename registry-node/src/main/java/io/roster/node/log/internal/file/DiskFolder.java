@@ -65,7 +65,8 @@ public final class DiskFolder implements LogFolder {
         "another node is using this log. Stop it, or use another data directory");
   }
 
-  private void create() throws IOException {
+  @Override
+  public void create() throws IOException {
     if (isPosix) {
       var ownerOnly = PosixFilePermissions.fromString("rwx------");
       Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(ownerOnly));

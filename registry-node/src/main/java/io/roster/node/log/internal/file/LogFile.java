@@ -66,18 +66,34 @@ public final class LogFile implements AutoCloseable {
     return requireNonNull(records.get());
   }
 
-  /** Renames the log, so that the next start is a first one. Returns false if there is none. */
+  /** False only if the folder certainly has no log. */
+  public static boolean mayExist(LogFolder folder) {
+    try {
+      return folder.exists(LOG);
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
+  /**
+   * Renames the log and forgets what the node has seen, so that the next start is a first one.
+   * Returns false if there is no log.
+   */
   public static boolean retire(LogFolder folder) {
     try {
-      if (!folder.exists(LOG)) {
+      boolean hasLog = folder.exists(LOG);
+      if (!hasLog && !folder.exists(SeenFile.NAME)) {
         return false;
       }
       try (var _ = folder.lock()) {
+        folder.delete(SeenFile.NAME);
         folder.delete(CREATED);
         folder.sync();
-        folder.rename(LOG, LOG + ".retired");
-        folder.sync();
-        return true;
+        if (hasLog) {
+          folder.rename(LOG, LOG + ".retired");
+          folder.sync();
+        }
+        return hasLog;
       }
     } catch (IOException e) {
       throw new UncheckedIOException(
@@ -121,7 +137,7 @@ public final class LogFile implements AutoCloseable {
     String found = records.removeFirst().toStringUtf8();
     if (!found.equals(owner)) {
       throw new UnusableLogException(
-          "expected the log of %s, got that of %s. Correct the names or the data directory, or move the file's folder away to start as an empty voter"
+          "expected the log of %s, got that of %s. Correct the names or the data directory, and keep this folder for its owner"
               .formatted(owner, found));
     }
     return records;

@@ -5,6 +5,9 @@ import java.io.IOException;
 
 /** The file operations under a {@link LogFile}. None of them reacts to an interrupt. */
 public interface LogFolder {
+  /** Creates the folder durably, unless it exists. */
+  default void create() throws IOException {}
+
   /** Creates the folder if needed, and reserves it until the result is closed. Fails if in use. */
   Closeable lock() throws IOException;
 

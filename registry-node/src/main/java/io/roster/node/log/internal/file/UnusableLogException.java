@@ -27,7 +27,7 @@ public final class UnusableLogException extends IOException {
   /** Completes the message. Other nodes show it too, so the remedy names the voter. */
   UnusableLogException at(String prefix, String voter) {
     String remedy =
-        ". Check the disk. Then stop voter %s, move the file's folder away, and start it again as an empty voter. Do not restore an earlier copy"
+        ". Check the disk. If another voter has a sound log, stop voter %s, rename the file's folder, and start it again as an empty voter. Keep that folder, and do not restore an earlier copy"
             .formatted(voter);
     return new UnusableLogException(prefix + getMessage() + (isDamage ? remedy : ""));
   }

@@ -4,15 +4,14 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
-import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.time.Timers;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.LogState;
 import io.roster.node.log.internal.LogStatus;
@@ -28,7 +27,9 @@ import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Piece;
 import io.roster.node.log.internal.message.LogMessage.Ping;
 import io.roster.node.log.internal.message.LogMessage.Pong;
+import io.roster.node.log.internal.message.LogMessage.Seen;
 import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.protocol.KnownLog;
 import io.roster.node.log.internal.protocol.LogClient;
 import io.roster.node.log.internal.voter.LogVoter;
 import io.roster.node.log.internal.voter.VoterContext;
@@ -38,15 +39,17 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Runs the log in a node: the client on the view's thread, and a voter on a thread of its own.
- * Thread-safe.
+ * Runs the log in a node: the client on the view's thread, and a voter and the files on a thread of
+ * their own. Thread-safe.
  */
 public final class LogPart {
   private static final Logger LOG = Loggers.of(LogPart.class);
@@ -68,23 +71,28 @@ public final class LogPart {
   private final Transport transport;
   private final Scheduler viewThread;
   private final LogClient client;
-  private final Optional<LogVoter> voter;
+  private final LogMemory memory;
+  private final KnownLog known;
+  private final LocalVoter voter;
   private final LogInbox clientInbox;
-  private final LogInbox voterInbox;
   private long ledNanos;
+  private long agreedNanos;
   private long warnedNanos;
   private String warning = "";
 
   /**
    * A node's configuration of the log.
    *
-   * @param folder empty without a data directory. Only a voter uses it
+   * @param folder empty without a data directory
+   * @see VoterContext
    */
   public record Setup(
       String cluster,
-      SortedSet<NodeName> voters,
+      SortedSet<NodeName> wish,
       Optional<LogFolder> folder,
-      Supplier<LogState> states) {}
+      Supplier<LogState> states,
+      Duration doubtWait,
+      BooleanSupplier awaitsLinks) {}
 
   public LogPart(
       ProcessSystem system, Transport transport, Setup setup, Scheduler viewThread, LogView view) {
@@ -92,19 +100,24 @@ public final class LogPart {
         new VoterContext(
             system.node(),
             setup.cluster,
-            List.copyOf(setup.voters),
+            List.copyOf(setup.wish),
             setup.folder,
             setup.states,
-            setup.voters.contains(system.node().name()) ? Part.start(system, "log") : viewThread,
+            Part.start(system, "log"),
             new SecureRandom(),
-            SNAPSHOT_ENTRIES),
+            SNAPSHOT_ENTRIES,
+            setup.doubtWait,
+            setup.awaitsLinks),
         transport,
         viewThread,
         view);
     // A node that ends without an orderly stop must still unlock its folder.
-    voter.ifPresent(
-        it ->
-            system.whenExited(Part.supervisor(system), _ -> Thread.startVirtualThread(it::close)));
+    system.whenExited(Part.supervisor(system), _ -> Thread.startVirtualThread(this::close));
+  }
+
+  private void close() {
+    memory.close();
+    voter.close();
   }
 
   /** Takes the voter's thread and its randomness from the context, as the simulator needs. */
@@ -113,17 +126,23 @@ public final class LogPart {
     this.transport = transport;
     this.viewThread = viewThread;
     clientInbox = new LogInbox(viewThread);
-    voterInbox = new LogInbox(context.scheduler());
     ledNanos = viewThread.nowNanos() + FIRST_LINK_NANOS;
+    agreedNanos = ledNanos;
     warnedNanos = viewThread.nowNanos() - WARNING_NANOS;
-    client = new LogClient(context.self(), context.voters(), viewThread, this::send, view);
-    voter =
-        context.voters().contains(context.self().name())
-            ? Optional.of(new LogVoter(context, this::send, this::announce))
-            : Optional.empty();
-    // MicroRaft warns of ordinary events, and only logs the exceptions of its own tasks.
-    voter.ifPresent(
-        _ -> Loggers.keepOnlyExceptions("io.microraft", LOG, LogLimit.everySeconds(10)::allows));
+    memory = new LogMemory(context);
+    known = memory.known;
+    client = new LogClient(context.self(), known, viewThread, this::send, view);
+    voter = new LocalVoter(context, known, viewThread, this::send, this::announce);
+  }
+
+  /** Passes on the voters that count, now and after each change. The listener must not block. */
+  public void onVoters(Consumer<List<NodeName>> listener) {
+    known.onChange(() -> listener.accept(known.voters()));
+  }
+
+  /** The list of voters stays while any linked node has another wish. */
+  public void setDissenters(Set<NodeName> nodes) {
+    known.setDissenters(nodes);
   }
 
   public ReplicatedLog log() {
@@ -133,9 +152,9 @@ public final class LogPart {
   /** Returns the listener for {@link Feature#NAMES}, which passes other frames to {@code next}. */
   public Transport.FrameListener start(Transport.FrameListener next) {
     transport.onLinks(Transport.LinkListener.of(this::linkUp, this::linkDown));
-    viewThread.execute(() -> every(viewThread, TICK, this::tick));
-    toVoter(0, it -> every(context.scheduler(), Duration.ofMillis(50), it::tick));
-    voter.ifPresent(this::reportWhileBusy);
+    viewThread.execute(this::tick);
+    voter.start();
+    memory.start();
     return (from, frame) -> {
       if (!VoterFrame.LOG.matches(frame.payload())) {
         next.onFrame(from, frame);
@@ -151,12 +170,12 @@ public final class LogPart {
 
   /** Whether the log's time stands still if this voter leads. */
   public void holdTime(boolean holds) {
-    voter.ifPresent(it -> it.holdTime(holds));
+    voter.holdTime(holds);
   }
 
   /** While it is sick, this voter leads only if no other can. */
   public void giveWay(boolean isSick) {
-    voter.ifPresent(it -> context.scheduler().execute(() -> it.giveWay(isSick)));
+    voter.giveWay(isSick);
   }
 
   /**
@@ -164,28 +183,15 @@ public final class LogPart {
    * two seconds while the node's parts run, with false if the disk is blocked.
    */
   public CompletableFuture<Boolean> stop() {
-    var stopped = voter.map(LogVoter::stop).orElse(CompletableFuture.completedFuture(true));
+    var stopped = voter.stop();
     viewThread.after(Duration.ofSeconds(2), () -> stopped.complete(false));
     return stopped;
   }
 
-  private static void every(Scheduler scheduler, Duration period, Runnable task) {
-    scheduler.after(period, () -> every(scheduler, period, task));
-    task.run();
-  }
-
-  /** Uses the node's timers, because the view's thread has the same load as the voter's. */
-  private void reportWhileBusy(LogVoter watched) {
-    if (!watched.isClosed()) {
-      Timers timers = viewThread instanceof Part part ? part.timers() : viewThread;
-      timers.after(TICK, () -> reportWhileBusy(watched));
-      watched.busyNotice(viewThread.nowNanos()).ifPresent(this::announce);
-    }
-  }
-
   private void tick() {
-    if (voter.filter(LogVoter::isBlocked).isPresent()) {
-      announce(Status.unusable(context.voters(), "its disk is blocked"));
+    viewThread.after(TICK, this::tick);
+    if (voter.running().filter(LogVoter::isBlocked).isPresent()) {
+      announce(Status.unusable(context.wish(), "its disk is blocked"));
     }
     client.tick();
     LogStatus status = client.status();
@@ -193,10 +199,16 @@ public final class LogPart {
     if (status.leader().isPresent()) {
       ledNanos = now;
     }
+    if (status.doubt().isEmpty() && status.change().obstacle().isEmpty()) {
+      agreedNanos = now;
+    }
     String next =
         now - ledNanos > WARNING_NANOS
-            ? status.obstacle()
+            ? status.obstacle() + status.remedy()
             : status.dispute().orElseGet(status::troubles);
+    if (next.isEmpty() && now - agreedNanos > WARNING_NANOS) {
+      next = status.doubt().or(status.change()::describe).orElse("");
+    }
     if (next.isEmpty()) {
       warning = next;
     } else if (!next.equals(warning) && now - warnedNanos >= WARNING_NANOS) {
@@ -213,21 +225,32 @@ public final class LogPart {
           ledNanos = Math.min(ledNanos, viewThread.nowNanos());
           client.linkUp(peer.name());
         });
-    toVoter(0, it -> it.linkUp(peer.name()));
+    voter.offer(0, it -> it.linkUp(peer.name()));
   }
 
   private void linkDown(NodeId peer) {
+    known.forget(peer.name());
     clientInbox.offer(0, () -> client.linkDown(peer.name()));
-    toVoter(0, it -> it.linkDown(peer.name()));
+    voter.offer(0, it -> it.linkDown(peer.name()));
   }
 
   private void deliver(NodeId from, LogMessage message, long bytes) {
     switch (message) {
       case Ping ping ->
           voter
+              .running()
               .filter(LogVoter::hasSoundDisk)
               .ifPresent(it -> it.distances.receive(from.name(), ping));
-      case Pong pong -> voter.ifPresent(it -> it.distances.receive(from.name(), pong));
+      case Pong pong -> voter.running().ifPresent(it -> it.distances.receive(from.name(), pong));
+      case Seen seen -> known.heard(seen);
+      case Status status -> {
+        known.heard(from.name(), status);
+        if (known.seen().isNewerThan(status.seen())
+            && ClusterFeature.LIST_OF_VOTERS.isIn(transport.protocol(from.name()))) {
+          send(from.name(), known.seen());
+        }
+        enqueue(from, message, bytes);
+      }
       default -> enqueue(from, message, bytes);
     }
   }
@@ -241,15 +264,14 @@ public final class LogPart {
       clientInbox.offer(bytes, () -> client.receive(from, message));
     }
     if (!isForView) {
-      toVoter(bytes, it -> it.receive(from, message));
+      voter.offer(bytes, it -> it.receive(from, message));
     }
   }
 
-  private void toVoter(long bytes, Consumer<LogVoter> input) {
-    voter.ifPresent(it -> voterInbox.offer(bytes, () -> input.accept(it)));
-  }
-
   private void announce(LogMessage news) {
+    if (news instanceof Status status) {
+      known.heard(context.self().name(), status);
+    }
     clientInbox.offer(0, () -> client.receive(context.self(), news));
     ByteString bytes = LogCodec.encode(news);
     transport.peers().forEach(peer -> transmit(peer.name(), bytes));

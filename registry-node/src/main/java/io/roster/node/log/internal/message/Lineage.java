@@ -25,6 +25,16 @@ public record Lineage(List<Long> ids) {
     return !includes(other) && !other.includes(this);
   }
 
+  /** Whether this log is a descendant of the other. */
+  public boolean replaces(Lineage other) {
+    return includes(other) && !other.includes(this);
+  }
+
+  /** The ancestors of a log that replaces both. */
+  public Lineage with(Lineage other) {
+    return new Lineage(Stream.concat(ids.stream(), other.ids.stream()).distinct().toList());
+  }
+
   public Lineage then(long log) {
     return new Lineage(Stream.concat(ids.stream(), Stream.of(log)).toList());
   }

@@ -28,13 +28,14 @@ public sealed interface LogMessage {
    * From each voter to all nodes, regularly.
    *
    * @param disk empty while the voter cannot use its folder
-   * @param voters the voters that its configuration names
+   * @param voters the voters that its configuration wishes for
    * @param lags from a leader, the committed entries that each member lacks
    * @param givesWay whether it would rather not lead
    * @param isUsed whether its copy has had a batch
    * @param refusal why its state refuses commands for now
    * @param digests its latest ones. Voters of release cad23193 send none
    * @param hasDiverged whether it has stopped because the majority has another state
+   * @param hasDoubt whether its log may have a successor. {@code refusal} then has the reason
    */
   record Status(
       Optional<VoterDisk> disk,
@@ -48,7 +49,8 @@ public sealed interface LogMessage {
       boolean isUsed,
       Optional<String> refusal,
       List<StateDigest> digests,
-      boolean hasDiverged)
+      boolean hasDiverged,
+      boolean hasDoubt)
       implements LogMessage {
 
     public static Status unusable(List<NodeName> voters, String trouble) {
@@ -68,7 +70,12 @@ public sealed interface LogMessage {
           false,
           Optional.empty(),
           List.of(),
-          hasDiverged);
+          hasDiverged,
+          false);
+    }
+
+    public Seen seen() {
+      return disk.map(it -> new Seen(it.lineage(), it.committed())).orElse(Seen.NONE);
     }
 
     public Lineage lineage() {
@@ -77,6 +84,24 @@ public sealed interface LogMessage {
 
     public boolean leads() {
       return leader.isPresent() && leader.equals(disk.map(it -> it.id().name()));
+    }
+  }
+
+  /**
+   * A log with its committed seats. Any node sends it to a voter whose status shows older ones, if
+   * that has {@code ClusterFeature.LIST_OF_VOTERS}.
+   */
+  record Seen(Lineage lineage, Seats seats) implements LogMessage {
+    public static final Seen NONE = new Seen(Lineage.NONE, Seats.NONE);
+
+    /** Of two copies of one entry, the one that has kept its newcomers is the better. */
+    public boolean isNewerThan(Seen other) {
+      if (!lineage.equals(other.lineage)) {
+        return lineage.replaces(other.lineage);
+      }
+      return seats.index() == other.seats.index()
+          ? seats.newcomers().size() > other.seats.newcomers().size()
+          : seats.index() > other.seats.index();
     }
   }
 

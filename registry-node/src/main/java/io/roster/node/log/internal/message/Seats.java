@@ -10,10 +10,25 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The members of Raft since the entry at {@code index}. It is also the operation of that entry. */
-public record Seats(long index, List<VoterId> voting, List<VoterId> learners)
+/**
+ * The members of Raft since the entry at {@code index}. It is also the operation of that entry.
+ *
+ * @param newcomers the learners that have never voted. The others replace a lost disk, and their
+ *     names stay in the list meanwhile. Release cad23193 drops this component
+ */
+public record Seats(
+    long index, List<VoterId> voting, List<VoterId> learners, List<NodeName> newcomers)
     implements RaftGroupMembersView, UpdateRaftGroupMembersOp {
-  public static final Seats NONE = new Seats(0, List.of(), List.of());
+  public static final Seats NONE = new Seats(0, List.of(), List.of(), List.of());
+
+  /** The list of voters, by name. It counts for quorum leases and foundings. */
+  public List<NodeName> voters() {
+    return all().stream()
+        .map(VoterId::name)
+        .filter(it -> !newcomers.contains(it))
+        .sorted()
+        .toList();
+  }
 
   public List<VoterId> all() {
     return Stream.concat(voting.stream(), learners.stream()).toList();
@@ -28,13 +43,16 @@ public record Seats(long index, List<VoterId> voting, List<VoterId> learners)
   }
 
   public Seats at(long entry) {
-    return new Seats(entry, voting, learners);
+    return new Seats(entry, voting, learners, newcomers);
   }
 
   public Seats without(NodeName name) {
     Predicate<VoterId> stays = it -> !it.name().equals(name);
     return new Seats(
-        index, voting.stream().filter(stays).toList(), learners.stream().filter(stays).toList());
+        index,
+        voting.stream().filter(stays).toList(),
+        learners.stream().filter(stays).toList(),
+        newcomers.stream().filter(it -> !it.equals(name)).toList());
   }
 
   /** Replaces any member of the same name. */
@@ -42,7 +60,12 @@ public record Seats(long index, List<VoterId> voting, List<VoterId> learners)
     Seats rest = without(id.name());
     var grown =
         Stream.concat((votes ? rest.voting : rest.learners).stream(), Stream.of(id)).toList();
-    return votes ? new Seats(index, grown, rest.learners) : new Seats(index, rest.voting, grown);
+    if (votes) {
+      return new Seats(index, grown, rest.learners, rest.newcomers);
+    }
+    var added = Stream.of(id.name()).filter(it -> !voters().contains(it));
+    return new Seats(
+        index, rest.voting, grown, Stream.concat(rest.newcomers.stream(), added).toList());
   }
 
   @Override

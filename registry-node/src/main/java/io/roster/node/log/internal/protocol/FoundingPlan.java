@@ -7,58 +7,58 @@ import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
-import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A founding that rule 1 of {@code founding.pml} allows.
  *
- * @param founders by name; the first is the chair
+ * @param voters those of the new log
+ * @param founders the first is the chair
+ * @param replaced all logs that the founders have, or that this one has seen
  * @param hasUnreadDisk whether a present voter cannot read its folder, which may have the only copy
  */
-public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, boolean hasUnreadDisk) {
-  private static final Duration DELAY = Duration.ofSeconds(2);
-  private static final Duration DELAY_FOR_UNREAD_DISK = Duration.ofSeconds(15);
+public record FoundingPlan(
+    List<NodeName> voters, List<VoterDisk> founders, Lineage replaced, boolean hasUnreadDisk) {
 
-  public static Optional<FoundingPlan> of(List<NodeName> named, PresentVoters present) {
+  public static Optional<FoundingPlan> of(PresentVoters present) {
+    Lineage seen = present.known.seen().lineage();
+    List<NodeName> voters = present.known.voters();
     var founders =
         present.all().stream()
-            .filter(it -> it.voters().equals(named))
+            .filter(it -> !seen.isEmpty() || it.voters().equals(voters))
             .flatMap(it -> it.disk().stream())
+            .sorted(Comparator.comparing(it -> !voters.contains(it.id().name())))
             .toList();
-    if (2 * founders.size() <= named.size()) {
+    long count = founders.stream().filter(it -> voters.contains(it.id().name())).count();
+    // At a first start, each voter with another wish counts against this one.
+    long others = present.names().stream().filter(it -> !voters.contains(it)).count();
+    boolean areEnough =
+        seen.isEmpty()
+            ? 2 * count > voters.size() + others
+            : count == voters.size()
+                || (2 * count > voters.size() && founders.stream().noneMatch(VoterDisk::isDurable));
+    if (!areEnough) {
       return Optional.empty();
     }
     VoterDisk newest = Collections.max(founders, VoterDisk.BY_PROGRESS);
     Lineage log = newest.lineage();
-    boolean areAll = founders.size() == named.size();
-    boolean areEnough =
-        areAll || log.isEmpty() || founders.stream().noneMatch(VoterDisk::isDurable);
     boolean canContinue =
         newest.latest().isMajority(present::has)
+            && !seen.replaces(log)
             && founders.stream().noneMatch(it -> it.hasRetired(log));
-    if (!areEnough
-        || canContinue
-        || !present.disks().stream().allMatch(it -> log.includes(it.lineage()))) {
+    if (canContinue || !present.disks().stream().allMatch(it -> log.includes(it.lineage()))) {
       return Optional.empty();
     }
     boolean hasUnread = present.all().stream().anyMatch(it -> it.disk().isEmpty());
-    return Optional.of(new FoundingPlan(named, founders, hasUnread));
-  }
-
-  /** How long the plan must stay the same, so that late voters and statuses can arrive. */
-  public Duration delay() {
-    if (founders.size() == named.size() && newest().lineage().isEmpty()) {
-      return Duration.ZERO;
-    }
-    return hasUnreadDisk ? DELAY_FOR_UNREAD_DISK : DELAY;
+    return Optional.of(new FoundingPlan(voters, founders, seen.with(log), hasUnread));
   }
 
   /** Whether there may have been an earlier log. */
   public boolean isAgain() {
-    return hasUnreadDisk || !newest().lineage().isEmpty();
+    return hasUnreadDisk || !replaced.isEmpty();
   }
 
   public VoterId chair() {
@@ -69,23 +69,13 @@ public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, boole
     return Collections.max(founders, VoterDisk.BY_PROGRESS);
   }
 
-  /** One of two voters has stored every commit, so it can become the only voter without a wait. */
-  public boolean losesNothing() {
-    VoterDisk only = newest();
-    Seats seats = only.latest();
-    return named.size() == 1
-        && seats.equals(only.committed())
-        && seats.learners().isEmpty()
-        && seats.voting().size() == 2
-        && seats.has(only.id());
-  }
-
   /** The first snapshot of the new log. */
   public LogSnapshot snapshot(long attempt, SpilledBytes image) {
-    var seats = new Seats(1, named.stream().map(VoterId::placeholder).toList(), List.of());
+    var seats =
+        new Seats(1, voters.stream().map(VoterId::placeholder).toList(), List.of(), List.of());
     for (VoterDisk founder : founders) {
-      seats = seats.with(founder.id(), true);
+      seats = voters.contains(founder.id().name()) ? seats.with(founder.id(), true) : seats;
     }
-    return new LogSnapshot(newest().lineage().then(attempt), 1, 1, seats, image);
+    return new LogSnapshot(replaced.then(attempt), 1, 1, seats, image);
   }
 }

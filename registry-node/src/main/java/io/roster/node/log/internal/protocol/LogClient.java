@@ -42,7 +42,6 @@ public final class LogClient implements ReplicatedLog {
   private static final long REPEAT_NANOS = 400_000_000L;
   private static final long FAILED_DISKS_NANOS = 2_000_000_000L;
 
-  private final List<NodeName> voters;
   private final Scheduler scheduler;
   private final LogMessage.Sender sender;
   private final LogView view;
@@ -78,19 +77,14 @@ public final class LogClient implements ReplicatedLog {
   }
 
   public LogClient(
-      NodeId self,
-      List<NodeName> voters,
-      Scheduler scheduler,
-      LogMessage.Sender sender,
-      LogView view) {
-    this.voters = voters;
+      NodeId self, KnownLog known, Scheduler scheduler, LogMessage.Sender sender, LogView view) {
     this.scheduler = scheduler;
     this.sender = sender;
     this.view = view;
-    present = new PresentVoters(scheduler);
+    present = new PresentVoters(scheduler, known);
     feeders = new ViewFeeders(present);
     proposals = new Proposals(self);
-    status = present.summary(voters, Optional.empty());
+    status = present.summary(Optional.empty(), Optional.empty());
   }
 
   @Override
@@ -163,7 +157,7 @@ public final class LogClient implements ReplicatedLog {
   }
 
   private void chooseSource() {
-    Optional<Status> voter = present.source(lineage, voters.size());
+    Optional<Status> voter = present.source();
     Source best = voter.map(Source::of).orElse(null);
     boolean isMisled = feeders.review(voter);
     if (isMisled) {
@@ -174,7 +168,9 @@ public final class LogClient implements ReplicatedLog {
       source = best;
       subscribe();
     }
-    LogStatus next = present.summary(voters, voter);
+    Optional<String> doubt =
+        voter.isEmpty() ? status.doubt() : voter.filter(Status::hasDoubt).flatMap(Status::refusal);
+    LogStatus next = present.summary(voter, doubt);
     if (!next.equals(status)) {
       status = next;
       view.statusChanged(next);

@@ -1,34 +1,38 @@
 package io.roster.node.log.internal.protocol;
 
+import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.time.Ticker;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.VoterChange;
 import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogMessage.Seen;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 
 /** The last status of each voter that is linked and not silent. */
 public final class PresentVoters {
   public static final long STATUS_PERIOD_NANOS = 400_000_000L;
   private static final long SILENCE_NANOS = 3 * STATUS_PERIOD_NANOS;
 
+  public final KnownLog known;
   private final Map<NodeName, Status> statuses = new TreeMap<>();
   private final Map<NodeName, Long> heardAt = new HashMap<>();
   private final Ticker clock;
 
-  public PresentVoters(Ticker base) {
+  public PresentVoters(Ticker base, KnownLog known) {
+    this.known = known;
     clock = PauseDetector.awakeClock(base);
   }
 
@@ -57,6 +61,10 @@ public final class PresentVoters {
     return statuses.values();
   }
 
+  Set<NodeName> names() {
+    return statuses.keySet();
+  }
+
   /** The usable disks, by name. */
   public List<VoterDisk> disks() {
     return all().stream().flatMap(it -> it.disk().stream()).toList();
@@ -66,21 +74,20 @@ public final class PresentVoters {
     return Optional.ofNullable(statuses.get(voter));
   }
 
+  boolean hasDisk(NodeName voter) {
+    return of(voter).flatMap(Status::disk).isPresent();
+  }
+
   public boolean has(VoterId id) {
     return of(id.name()).flatMap(Status::disk).filter(it -> it.id().equals(id)).isPresent();
   }
 
   /**
-   * The newest leader, or else a voter that follows it. It has the log of most voters, or else the
-   * view's log, or a descendant. So a leader that returns from a pause revives no replaced log.
+   * The newest leader of the known log, or else a voter that follows it. So a leader that returns
+   * from a pause revives no replaced log.
    */
-  Optional<Status> source(Lineage viewed, int named) {
-    var logs = all().stream().map(Status::lineage).filter(it -> !it.isEmpty()).toList();
-    Lineage current =
-        logs.stream()
-            .filter(it -> 2 * Collections.frequency(logs, it) > named)
-            .findFirst()
-            .orElse(viewed);
+  Optional<Status> source() {
+    Lineage current = known.seen().lineage();
     return all().stream()
         .filter(it -> it.lineage().includes(current))
         .filter(it -> it.leader().isPresent() && it.disk().isPresent())
@@ -92,35 +99,79 @@ public final class PresentVoters {
                 .thenComparing(it -> !it.givesWay()));
   }
 
-  public LogStatus summary(List<NodeName> named, Optional<Status> source) {
-    var lags = source.map(Status::lags).orElse(Map.of());
-    var seats = new ArrayList<LogStatus.Seat>();
-    var copies = new HashMap<NodeName, Boolean>();
-    for (NodeName name : named) {
-      of(name).filter(it -> it.disk().isPresent()).ifPresent(it -> copies.put(name, it.isUsed()));
-      var role = of(name).map(it -> role(it, source)).orElse(LogStatus.Role.ABSENT);
-      String trouble = of(name).map(Status::trouble).orElse("");
-      boolean inMemory = of(name).flatMap(Status::disk).filter(it -> !it.isDurable()).isPresent();
-      boolean differs = of(name).filter(new DigestVotes(this)::differs).isPresent();
-      seats.add(
-          new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble, inMemory, differs));
-    }
-    return new LogStatus(
-        source.flatMap(Status::leader),
-        List.copyOf(seats),
-        Map.copyOf(copies),
-        source.flatMap(Status::refusal),
-        source.filter(it -> it.lineage().ids().size() > 1).isPresent());
+  /** Any change needs the consent of all present nodes, so one wrong list changes nothing. */
+  public VoterChange change() {
+    List<NodeName> list = known.voters();
+    return new VoterChange(list, known.wish, obstacle(list, known.wish));
   }
 
-  private static LogStatus.Role role(Status voter, Optional<Status> source) {
-    Predicate<VoterDisk> votes =
-        own -> {
-          VoterDisk newest = source.flatMap(Status::disk).orElse(own);
-          return own.isSeatedIn(newest.lineage())
-              && !own.hasRetired(own.lineage())
-              && newest.committed().voting().contains(own.id());
-        };
-    return voter.disk().filter(votes).isPresent() ? LogStatus.Role.VOTING : LogStatus.Role.JOINING;
+  private Optional<String> obstacle(List<NodeName> list, List<NodeName> wish) {
+    var dissenters = new TreeSet<>(known.dissenters());
+    dissenters.addAll(Maps.filterValues(statuses, it -> !it.voters().equals(wish)).keySet());
+    if (!dissenters.isEmpty()) {
+      return Optional.of(dissenters + " to have the same --quorum as this node");
+    }
+    if (list.equals(wish)) {
+      return Optional.empty();
+    }
+    if (2 * list.stream().filter(this::hasDisk).count() <= list.size()) {
+      return Optional.of("a majority of the voters");
+    }
+    // A voter that works gives up its seat only while all that stay do so too.
+    boolean onlyShrinks =
+        list.containsAll(wish) && list.stream().allMatch(it -> wish.contains(it) || hasDisk(it));
+    Lineage log = known.seen().lineage();
+    var missing =
+        wish.stream()
+            .filter(it -> onlyShrinks || !list.contains(it))
+            .filter(it -> !hasDisk(it) || !log.includes(of(it).orElseThrow().lineage()))
+            .toList();
+    return missing.isEmpty()
+        ? Optional.empty()
+        : Optional.of(missing + " to run with an empty or usable log");
+  }
+
+  /** The view's {@code doubt} outlasts its {@code source}, so that no command slips through. */
+  public LogStatus summary(Optional<Status> source, Optional<String> doubt) {
+    Seen seen = known.seen();
+    VoterChange change = change();
+    var lags = source.map(Status::lags).orElse(Map.of());
+    var copies = new HashMap<NodeName, Boolean>();
+    for (NodeName name : change.list()) {
+      of(name).filter(it -> it.disk().isPresent()).ifPresent(it -> copies.put(name, it.isUsed()));
+    }
+    var otherLogs =
+        Maps.filterValues(
+            statuses, it -> !it.lineage().isEmpty() && !it.lineage().equals(seen.lineage()));
+    return new LogStatus(
+        source.flatMap(Status::leader),
+        change.list().stream().map(it -> seat(it, seen, lags)).toList(),
+        Map.copyOf(copies),
+        source.flatMap(Status::refusal),
+        source.filter(it -> it.lineage().ids().size() > 1).isPresent(),
+        doubt,
+        List.copyOf(otherLogs.keySet()),
+        change,
+        change.wish().stream()
+            .filter(it -> !change.list().contains(it))
+            .map(it -> seat(it, seen, lags))
+            .toList());
+  }
+
+  private LogStatus.Seat seat(NodeName name, Seen seen, Map<NodeName, Long> lags) {
+    Optional<Status> status = of(name);
+    Optional<VoterDisk> disk = status.flatMap(Status::disk);
+    boolean votes =
+        disk.filter(it -> it.isSeatedIn(seen.lineage()) && !it.hasRetired(it.lineage()))
+            .filter(it -> seen.seats().voting().contains(it.id()))
+            .isPresent();
+    var withoutVote = status.isPresent() ? LogStatus.Role.JOINING : LogStatus.Role.ABSENT;
+    return new LogStatus.Seat(
+        name,
+        votes ? LogStatus.Role.VOTING : withoutVote,
+        lags.getOrDefault(name, 0L),
+        status.map(Status::trouble).orElse(""),
+        disk.filter(it -> !it.isDurable()).isPresent(),
+        status.filter(new DigestVotes(this)::differs).isPresent());
   }
 }

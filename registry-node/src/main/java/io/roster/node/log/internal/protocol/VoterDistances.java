@@ -26,6 +26,7 @@ public final class VoterDistances {
 
   private static final long UNKNOWN = Long.MAX_VALUE;
 
+  private final NodeName self;
   private final Ticker clock;
   private final LogMessage.Sender sender;
   private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
@@ -42,16 +43,15 @@ public final class VoterDistances {
     int gains;
   }
 
-  public VoterDistances(
-      NodeName self, List<NodeName> voters, Ticker clock, LogMessage.Sender sender) {
+  public VoterDistances(NodeName self, Ticker clock, LogMessage.Sender sender) {
+    this.self = self;
     this.clock = clock;
     this.sender = sender;
-    voters.stream().filter(it -> !it.equals(self)).forEach(it -> peers.put(it, new Peer()));
   }
 
   /** Peers see the time of a sync as part of the distance, so a slow disk attracts nobody. */
-  public void ping(long syncNanos, boolean givesWay) {
-    endRound(syncNanos, givesWay);
+  public void ping(List<NodeName> voters, long syncNanos, boolean givesWay) {
+    endRound(voters, syncNanos, givesWay);
     var ping = new Ping(clock.nowNanos());
     peers.keySet().forEach(it -> sender.send(it, ping));
   }
@@ -80,7 +80,11 @@ public final class VoterDistances {
     return peer != null && peer.gains >= PINGS;
   }
 
-  private synchronized void endRound(long syncNanos, boolean givesWay) {
+  private synchronized void endRound(List<NodeName> voters, long syncNanos, boolean givesWay) {
+    peers.keySet().retainAll(voters);
+    voters.stream()
+        .filter(it -> !it.equals(self))
+        .forEach(it -> peers.computeIfAbsent(it, _ -> new Peer()));
     int needed = (peers.size() + 1) / 2;
     tripNanos =
         peers.values().stream()

@@ -38,6 +38,12 @@ final class LogFounder {
   /** A chair gives up after this long without progress. */
   private static final long ATTEMPT_NANOS = 3_000_000_000L;
 
+  /** How long a plan must stay the same, so that late voters and statuses can arrive. */
+  private static final long DELAY_NANOS = 2_000_000_000L;
+
+  /** The limit of a first start's wait for a disk or a link, behind which may be a log. */
+  private static final long FIRST_DELAY_NANOS_MAX = 15_000_000_000L;
+
   private final VoterContext context;
   private final VoterStore store;
   private final PresentVoters present;
@@ -48,6 +54,10 @@ final class LogFounder {
   /** When the plan last changed, or the attempt made progress. */
   private long sinceNanos;
 
+  /** When the plan last changed, or lacked a disk or a link. */
+  private long unsureNanos;
+
+  private boolean hasFounded;
   private @Nullable Attempt attempt;
   private @Nullable SnapshotDownload download;
 
@@ -97,13 +107,29 @@ final class LogFounder {
               : new SnapshotDownload(sources.getFirst(), Fetch.FOR_JOINING, sender);
     }
     var next =
-        FoundingPlan.of(context.voters(), present)
+        FoundingPlan.of(present)
             .filter(it -> isFree() && it.founders().getFirst().equals(store.disk()));
     if (!next.equals(plan)) {
       plan = next;
       sinceNanos = now;
+      unsureNanos = now;
     }
-    plan.filter(it -> now - sinceNanos >= it.delay().toNanos()).ifPresent(this::invite);
+    if (plan.filter(this::isUnsure).isPresent()) {
+      unsureNanos = now;
+    }
+    if (now - unsureNanos >= DELAY_NANOS || now - sinceNanos >= FIRST_DELAY_NANOS_MAX) {
+      plan.ifPresent(this::invite);
+    }
+  }
+
+  private boolean isUnsure(FoundingPlan chosen) {
+    return chosen.replaced().isEmpty()
+        && (chosen.hasUnreadDisk() || context.awaitsLinks().getAsBoolean());
+  }
+
+  /** Whether this voter has chaired a founding since it opened its store. */
+  boolean hasFounded() {
+    return hasFounded;
   }
 
   /** Sends again whatever has had no reply. */
@@ -115,8 +141,7 @@ final class LogFounder {
     if (attempt != null) {
       for (VoterDisk founder : attempt.missing) {
         var pledge = new Pledge(attempt.id, attempt.plan.chair(), founder.id());
-        sender.send(
-            founder.id().name(), new Invite(pledge, founder, attempt.plan.newest().lineage()));
+        sender.send(founder.id().name(), new Invite(pledge, founder, attempt.plan.replaced()));
       }
     }
   }
@@ -201,11 +226,10 @@ final class LogFounder {
     if (attempt != null) {
       LogState state = context.states().get();
       var applied = new AppliedLog(state, snapshot);
-      if (!attempt.plan.losesNothing()) {
-        state.founded(attempt.plan.isAgain());
-      }
+      state.founded(attempt.plan.isAgain());
       LogSnapshot first = attempt.plan.snapshot(attempt.id, applied.wholeImage());
       adopt(first, first.term());
+      hasFounded = true;
     } else if (mayJoin(snapshot.lineage(), snapshot.seats())) {
       adopt(snapshot, term);
     } else if (isMember(snapshot.lineage(), snapshot.seats())
@@ -217,9 +241,7 @@ final class LogFounder {
 
   private void adopt(LogSnapshot snapshot, int term) {
     boolean mayLoseChanges =
-        attempt == null
-            ? !isFree() && snapshot.lineage().ids().size() > 1
-            : attempt.plan.isAgain() && !attempt.plan.losesNothing();
+        attempt == null ? !isFree() && snapshot.lineage().ids().size() > 1 : attempt.plan.isAgain();
     store.adopt(snapshot, term);
     complete = null;
     if (mayLoseChanges) {
@@ -227,7 +249,7 @@ final class LogFounder {
           "{}: the voters' log had no majority left, so they founded it again from its newest copy. Its last changes may be lost",
           context.self());
     } else {
-      LOG.info("{}: joined the log of the voters {}", context.self(), context.voters());
+      LOG.info("{}: joined the log of the voters {}", context.self(), snapshot.seats().voters());
     }
   }
 

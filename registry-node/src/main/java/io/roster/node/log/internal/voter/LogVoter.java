@@ -10,7 +10,9 @@ import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.StateDigest;
 import io.roster.node.log.internal.protocol.DigestVotes;
+import io.roster.node.log.internal.protocol.KnownLog;
 import io.roster.node.log.internal.protocol.PresentVoters;
+import io.roster.node.log.internal.protocol.RestartDoubt;
 import io.roster.node.log.internal.protocol.VoterDistances;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -38,6 +40,7 @@ public final class LogVoter {
   private final LogMessage.Sender sender;
   private final Consumer<Status> announcer;
   private final PresentVoters present;
+  private final RestartDoubt doubt;
   private final DiskWatch watch;
   private final DivergenceMark divergence;
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
@@ -52,16 +55,17 @@ public final class LogVoter {
   private volatile boolean holdsTime;
 
   /** The announcer sends a status to all nodes. */
-  public LogVoter(VoterContext context, LogMessage.Sender sender, Consumer<Status> announcer) {
+  public LogVoter(
+      VoterContext context, KnownLog known, LogMessage.Sender sender, Consumer<Status> announcer) {
     this.context = context;
     this.sender = sender;
     this.announcer = announcer;
-    present = new PresentVoters(context.scheduler());
-    distances =
-        new VoterDistances(context.self().name(), context.voters(), context.scheduler(), sender);
+    present = new PresentVoters(context.scheduler(), known);
+    distances = new VoterDistances(context.self().name(), context.scheduler(), sender);
+    doubt = new RestartDoubt(context.doubtWait());
     watch = new DiskWatch(context.scheduler());
     divergence = new DivergenceMark(context.folder());
-    announced = Status.unusable(context.voters(), "");
+    announced = Status.unusable(context.wish(), "");
     repeatedNanos = context.scheduler().nowNanos();
     failedNanos = repeatedNanos - REOPEN_NANOS;
     if (context.folder().isEmpty()) {
@@ -113,7 +117,7 @@ public final class LogVoter {
           if (now - repeatedNanos >= PresentVoters.STATUS_PERIOD_NANOS) {
             repeatedNanos = now;
             announce();
-            distances.ping(watch.lastSyncNanos(), givesWay());
+            distances.ping(present.known.voters(), watch.lastSyncNanos(), givesWay());
             open.ifPresent(it -> it.founder.repeat());
           }
         });
@@ -191,7 +195,10 @@ public final class LogVoter {
 
   private void review() {
     Status own = status();
+    present.known.heard(context.self().name(), own);
     present.heard(context.self().name(), own);
+    open.ifPresent(
+        it -> doubt.review(own, present, it.founder.hasFounded(), context.scheduler().nowNanos()));
     new DigestVotes(present).against(own).ifPresent(it -> stopDiverged(it, own));
     open.ifPresent(it -> it.review(distances, givesWay(), holdsTime));
   }
@@ -210,7 +217,7 @@ public final class LogVoter {
     if (isStopping && open.filter(this::canHandOver).isEmpty()) {
       close();
     } else if (announced.givesWay() != givesWay()
-        || open.filter(it -> it.hasNews(announced)).isPresent()) {
+        || open.filter(it -> it.hasNews(announced, doubt)).isPresent()) {
       announce();
     }
   }
@@ -245,11 +252,11 @@ public final class LogVoter {
 
   private Status status() {
     if (divergence.isSet()) {
-      return Status.unusable(context.voters(), divergence.trouble(), true);
+      return Status.unusable(context.wish(), divergence.trouble(), true);
     }
     String trouble = fatal.isEmpty() ? watch.trouble() : fatal;
-    return open.map(it -> it.status(trouble, givesWay()))
-        .orElseGet(() -> Status.unusable(context.voters(), trouble));
+    return open.map(it -> it.status(trouble, givesWay(), doubt.reason()))
+        .orElseGet(() -> Status.unusable(context.wish(), trouble));
   }
 
   private void announce() {

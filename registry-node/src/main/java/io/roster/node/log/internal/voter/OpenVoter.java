@@ -9,6 +9,7 @@ import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterRecord;
 import io.roster.node.log.internal.protocol.PresentVoters;
+import io.roster.node.log.internal.protocol.RestartDoubt;
 import io.roster.node.log.internal.protocol.SeatRules;
 import io.roster.node.log.internal.protocol.VoterDistances;
 import java.util.List;
@@ -54,7 +55,7 @@ final class OpenVoter {
 
   void review(VoterDistances distances, boolean givesWay, boolean holdsTime) {
     SeatRules rules = rules();
-    if (founder.isFree() && rules.mustForget(context.voters().size())) {
+    if (founder.isFree() && rules.mustForget(context.wish().size())) {
       renewId("its log in memory is not that of the other voters");
       store.adopt(LogSnapshot.NONE, 0);
     } else if (founder.isFree() && rules.needsNewId()) {
@@ -72,7 +73,10 @@ final class OpenVoter {
     }
     VoterDisk disk = store.disk();
     boolean mayRun =
-        founder.isFree() && disk.isSeatedIn(disk.lineage()) && !disk.hasRetired(disk.lineage());
+        founder.isFree()
+            && disk.isSeatedIn(disk.lineage())
+            && !disk.hasRetired(disk.lineage())
+            && !present.known.seen().lineage().replaces(disk.lineage());
     if (raft.isPresent() && !(mayRun && raft.get().isCurrent())) {
       raft.get().stop();
       raft = Optional.empty();
@@ -92,7 +96,7 @@ final class OpenVoter {
   }
 
   SeatRules rules() {
-    return new SeatRules(store.disk(), present);
+    return new SeatRules(store.disk(), present, present.change());
   }
 
   Optional<NodeName> leader() {
@@ -100,7 +104,7 @@ final class OpenVoter {
   }
 
   /** Whether other nodes should hear at once of what has changed since that status. */
-  boolean hasNews(Status last) {
+  boolean hasNews(Status last, RestartDoubt doubt) {
     VoterDisk now = store.disk();
     Predicate<VoterDisk> isSame =
         it ->
@@ -108,21 +112,21 @@ final class OpenVoter {
                 && it.lineage().equals(now.lineage())
                 && it.snapshotIndex() == now.snapshotIndex();
     return !last.leader().equals(leader())
+        || last.hasDoubt() != doubt.isOpen()
         || last.term() != store.voter().term()
         || last.disk().filter(isSame).isEmpty();
   }
 
-  Status status(String diskTrouble, boolean givesWay) {
-    var rivals =
-        rules().rivals(context.voters().size()).stream().map(it -> it.id().name()).toList();
+  Status status(String diskTrouble, boolean givesWay, Optional<String> doubt) {
+    var rivals = rules().rivals(context.wish().size()).stream().map(it -> it.id().name()).toList();
     String trouble =
         rivals.isEmpty() || context.folder().isEmpty()
             ? diskTrouble
-            : "its log is not that of %s. To join theirs, stop it and move %s away"
+            : "its log is not that of %s. Keep %s, which may be the only copy of the right log. To choose one, see 'When the voters have different logs' in docs/registry/quorum.md"
                 .formatted(rivals, context.folder().get().path());
     return new Status(
         Optional.of(store.disk()),
-        context.voters(),
+        context.wish(),
         store.voter().term(),
         leader(),
         raft.map(RaftHost::lags).orElse(Map.of()),
@@ -130,9 +134,10 @@ final class OpenVoter {
         givesWay,
         raft.map(RaftHost::progress),
         store.isUsed(),
-        raft.flatMap(RaftHost::refusal),
+        doubt.or(() -> raft.flatMap(RaftHost::refusal)),
         raft.map(RaftHost::digests).orElse(List.of()),
-        false);
+        false,
+        doubt.isPresent());
   }
 
   void close() {

@@ -193,7 +193,7 @@ final class RaftHost {
   void review(SeatRules rules, VoterDistances distances, boolean givesWay, boolean holdsTime) {
     long now = context.scheduler().nowNanos();
     boolean lacksSoundMajority =
-        rules.present().summary(context.voters(), Optional.empty()).isStoppedByTrouble();
+        rules.present().summary(Optional.empty(), Optional.empty()).isStoppedByTrouble();
     timing.expectSlowDisks(
         lacksSoundMajority
             && rules.present().all().stream().anyMatch(it -> it.trouble().equals(DiskWatch.SLOW)));
@@ -206,6 +206,7 @@ final class RaftHost {
       timing.leaderKnown();
     }
     run(() -> repairs.repeatVoteRequest(rules.present()));
+    run(repairs::stepDownWithoutMajority);
     leading()
         .ifPresent(
             it ->
@@ -213,6 +214,7 @@ final class RaftHost {
   }
 
   void proceed() {
+    leading().ifPresent(_ -> run(repairs::releaseMajority));
     leading().ifPresent(it -> run(it::proceed));
   }
 

@@ -11,6 +11,7 @@ import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterId;
+import io.roster.node.log.internal.protocol.ListSettling;
 import io.roster.node.log.internal.protocol.NextEntry;
 import io.roster.node.log.internal.protocol.SeatRules;
 import io.roster.node.log.internal.protocol.VoterDistances;
@@ -37,6 +38,7 @@ final class RaftLeader {
   private final Scheduler clock;
   private final Executor turn;
   private final NextEntry next;
+  private final ListSettling settling = new ListSettling();
   private Optional<Seats> change = Optional.empty();
   private List<VoterId> successors = List.of();
   private boolean isHandOverDue;
@@ -68,8 +70,8 @@ final class RaftLeader {
     next.holdTime(holdsTime);
     long now = clock.nowNanos();
     next.checkDue(untilDueNanos, now);
-    change = rules.nextChange(this::hasCaughtUp);
-    boolean leaves = givesWay || !rules.wanted().contains(rules.own().id().name());
+    change = rules.nextChange(this::hasCaughtUp, settling.review(rules, now));
+    boolean leaves = givesWay || !rules.change().target().contains(rules.own().id().name());
     if (now - handOverNanos >= HAND_OVER_PERIOD_NANOS) {
       successors =
           rules.successors().stream()

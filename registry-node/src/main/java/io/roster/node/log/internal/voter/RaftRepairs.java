@@ -15,6 +15,7 @@ import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ final class RaftRepairs {
   private final RaftNodeImpl node;
   private final RaftState state;
 
-  /** The acknowledgements of a new leader's first entry: at most one for each voter. */
+  /** The acknowledgements of the leader's uncommitted entry: at most one for each voter. */
   private final Map<RaftEndpoint, RaftMessage> held = new LinkedHashMap<>();
 
   /** The number of the large request that each follower has yet to answer. */
@@ -132,19 +133,48 @@ final class RaftRepairs {
   }
 
   /**
-   * The library commits with two of four voters. The other two can then elect a former leader whose
-   * log has an uncommitted change of seats. A majority with an entry of the new term prevents that.
+   * The library commits with half of an even number of voters, and the loss of those disks would
+   * lose the entry. So it gets the acknowledgements only when they are a strict majority. A leader
+   * has at most one uncommitted entry of its own term.
    */
   private void awaitMajority(AppendEntriesSuccessResponse ack) {
-    if (state.commitIndex() >= firstIndex
-        || ack.getLastLogIndex() < firstIndex
+    if (state.logReplicationQuorumSize() == state.leaderElectionQuorumSize()
+        || ack.getLastLogIndex() < Math.max(firstIndex, state.commitIndex() + 1)
         || !state.isVotingMember(ack.getSender())) {
       node.handle(ack);
+    } else {
+      held.put(ack.getSender(), ack);
+    }
+  }
+
+  /** For a leader, after each input. Its own sync can be what completes the majority. */
+  void releaseMajority() {
+    if (held.isEmpty()) {
       return;
     }
-    held.put(ack.getSender(), ack);
-    if (held.size() + 1 >= state.leaderElectionQuorumSize()) {
-      held.values().forEach(node::handle);
+    boolean hasSynced =
+        state.leaderState().flushedLogIndex() == state.log().lastLogOrSnapshotIndex();
+    if (held.size() + (hasSynced ? 1 : 0) >= state.leaderElectionQuorumSize()) {
+      var acks = List.copyOf(held.values());
+      held.clear();
+      acks.forEach(node::handle);
+    }
+  }
+
+  /** The library keeps a leader that hears from half of the voters, or from learners instead. */
+  void stepDownWithoutMajority() {
+    if (state.leaderState() == null
+        || (state.memberCount() == state.votingMemberCount() && state.memberCount() % 2 == 1)) {
+      return;
+    }
+    long since = node.getClock().millis() - RaftTiming.TIMEOUT_SECONDS * 1000L;
+    var replies = state.leaderState().responseTimestamps();
+    long heard =
+        state.remoteVotingMembers().stream()
+            .filter(it -> replies.getOrDefault(it, Long.MIN_VALUE) > since)
+            .count();
+    if (heard + 1 < state.leaderElectionQuorumSize()) {
+      node.toFollower(state.term());
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 /** MicroRaft's clock and timers. Its heartbeats count whole seconds, so its time is scaled. */
 final class RaftTiming implements RaftNodeExecutor, InstantSource {
   private static final int SCALE = 10;
-  private static final int TIMEOUT_SECONDS = 5;
+  static final int TIMEOUT_SECONDS = 5;
 
   /** Longer timeouts let disks commit whose syncs take up to a second. */
   private static final int STRETCH = 3;

@@ -63,7 +63,7 @@ public final class ClaimIndex {
 
   /**
    * Recently replaced claims. They stay hidden even if the successor ends before their node has
-   * dropped them. Entries expire, because that node is the source of truth.
+   * dropped them. When an entry expires, {@link #former} asks that node.
    */
   private final Map<RegistrationId, Replaced> replaced = new LinkedHashMap<>();
 
@@ -212,10 +212,11 @@ public final class ClaimIndex {
 
   /** Hides the claim that {@code successor} has replaced, from the next change of its row on. */
   public void noteReplaced(Claim successor, long nowNanos) {
-    successor
-        .replaces()
-        .ifPresent(
-            id -> replaced.put(id, new Replaced(successor.name(), nowNanos + REPLACED_NANOS)));
+    RegistrationId id = successor.replaces().orElse(null);
+    if (id != null) {
+      replaced.put(id, new Replaced(successor.name(), nowNanos + REPLACED_NANOS));
+      former.setReplaced(id, !id.node().equals(self));
+    }
   }
 
   /** Adds a claim, replacing any claim of the same node to that name. */
@@ -258,6 +259,7 @@ public final class ClaimIndex {
   /** Shows a doubted claim, which its node has confirmed, unless another has the name by now. */
   public void confirm(ProcessName name, RegistrationId id) {
     if (former.forget(id)) {
+      former.setReplaced(id, false);
       ClaimRow row = table.row(name.value());
       List<Claim> claims = live(row);
       set(name, row, claims, pick(claims, shown(row), id));
@@ -318,6 +320,11 @@ public final class ClaimIndex {
   /** The claim for lookups. It doubts those of other nodes that would take them back. */
   private Optional<Claim> pick(
       List<Claim> claims, Optional<Claim> shown, @Nullable RegistrationId confirmed) {
+    for (Claim claim : candidates(former.withoutDoubted(claims))) {
+      if (former.isReplaced(claim.id()) && former.doubt(claim)) {
+        onDoubt.accept(claim);
+      }
+    }
     while (true) {
       Claim next = preferred(candidates(former.withoutDoubted(claims)), shown).orElse(null);
       if (next == null) {

@@ -133,8 +133,16 @@ public final class ClaimTable implements RowTable {
    * the holder of a lock whenever that is {@linkplain #raised raised}.
    */
   public long tokenOf(Claim claim) {
-    Optional<Claim> reserved =
-        reservations.of(claim.name().value()).filter(it -> it.since() == claim.since());
+    return tokenOf(claim, it -> it.since() == claim.since());
+  }
+
+  /** A process that takes the name of a lease continues its tenure, with a token of its own. */
+  public long tokenOfOwner(Claim claim) {
+    return tokenOf(claim, it -> it.since() == claim.since() && it.owner().equals(claim.owner()));
+  }
+
+  private long tokenOf(Claim claim, Predicate<Claim> isOwnReservation) {
+    Optional<Claim> reserved = reservations.of(claim.name().value()).filter(isOwnReservation);
     if (reserved.isPresent() || !Claim.isLock(claim.name())) {
       return reserved.orElse(claim).epoch();
     }

@@ -16,23 +16,29 @@ import java.util.Optional;
  * so the claim of a name's former owner can arrive, or still be here, after its successor has
  * ended. Such a claim has a lower epoch than the last one that lookups have shown. It is doubted,
  * and not shown, until its node confirms it.
+ *
+ * <p>So is a claim that another has replaced. Its node may have missed that in a split, and learns
+ * it from the doubt.
  */
 public final class FormerOwners {
 
   private static final int DOUBTED_MAX = 4_096;
+  private static final int ID_BYTES = 192;
 
   /** The last epoch of the names that have most recently lost their owner. */
   private final RecentMap<ProcessName, Long> last;
+
+  /** The latest claims that were replaced, until their node is known to have dropped them. */
+  private final RecentMap<RegistrationId, Boolean> replaced;
 
   private final Map<RegistrationId, Claim> doubted = new LinkedHashMap<>();
   private final ProtocolLimits limits;
 
   FormerOwners(ProtocolLimits limits) {
     this.limits = limits;
-    last =
-        new RecentMap<>(
-            limits.of(EndedShare.FORMER_OWNERS.bytes(), 1_024),
-            (name, _) -> EndedShare.bytesOf(name));
+    int fifth = EndedShare.FORMER_OWNERS.bytes() / 5;
+    last = new RecentMap<>(limits.of(4 * fifth, 1_024), (name, _) -> EndedShare.bytesOf(name));
+    replaced = new RecentMap<>(limits.of(fifth, 1_024), (_, _) -> ID_BYTES);
   }
 
   /**
@@ -47,6 +53,24 @@ public final class FormerOwners {
     Long before = last.get(claim.name());
     return (shown.isPresent() && claim.epoch() < shown.get().epoch())
         || (before != null && claim.epoch() <= before);
+  }
+
+  /** At least the epoch of the name's last owner, or zero. */
+  public long floorOf(ProcessName name) {
+    Long before = last.get(name);
+    return before == null ? 0 : before + 1;
+  }
+
+  public void setReplaced(RegistrationId id, boolean isReplaced) {
+    if (isReplaced) {
+      replaced.put(id, true);
+    } else {
+      replaced.remove(id);
+    }
+  }
+
+  public boolean isReplaced(RegistrationId id) {
+    return replaced.get(id) != null;
   }
 
   /** Returns false at the limit. So many at once are the conflicts of a heal, which are current. */

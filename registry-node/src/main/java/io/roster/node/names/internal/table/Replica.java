@@ -46,7 +46,7 @@ public final class Replica {
         : worker(new ProcessName(name));
   }
 
-  private Optional<Pid> worker(ProcessName name) {
+  public Optional<Pid> worker(ProcessName name) {
     return workers.whereis(name).filter(it -> !exits.contains(it));
   }
 
@@ -60,6 +60,11 @@ public final class Replica {
   /** Whether a link or monitor has reported this owner's exit. A lease outlasts its process. */
   public boolean hasExited(String name, Pid owner) {
     return exits.contains(owner) && table.reservations.of(name).isEmpty();
+  }
+
+  /** Like {@link #hasExited}, also for the process of a lease. */
+  public boolean hasExited(Pid process) {
+    return exits.contains(process);
   }
 
   private boolean isShown(Claim claim) {

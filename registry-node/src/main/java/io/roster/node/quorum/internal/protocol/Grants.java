@@ -27,8 +27,7 @@ final class Grants {
   private static final long HOLD_NANOS = TenureTiming.HOLD.toNanos();
 
   private final NodeId self;
-  private final Set<NodeName> voters;
-  private final int majority;
+  private Set<NodeName> voters;
 
   /** For each open round, the grant of each voter. */
   private final NavigableMap<Long, Map<NodeName, QuorumMessage.Grant>> rounds = new TreeMap<>();
@@ -41,7 +40,18 @@ final class Grants {
   Grants(NodeId self, Set<NodeName> voters) {
     this.self = self;
     this.voters = voters;
-    majority = voters.size() / 2 + 1;
+  }
+
+  /** The open rounds were sent with the former list, so they are dropped. */
+  void countBy(Set<NodeName> list) {
+    voters = list;
+    rounds.clear();
+    lastGrantedRound.keySet().retainAll(list);
+    reachableVoters = ImmutableSortedSet.copyOf(lastGrantedRound.keySet());
+  }
+
+  static int majorityOf(Set<NodeName> list) {
+    return list.size() / 2 + 1;
   }
 
   SortedSet<NodeId> otherHolders() {
@@ -75,7 +85,7 @@ final class Grants {
       return false;
     }
     lists.put(voter, grant);
-    if (lists.size() < majority) {
+    if (lists.size() < majorityOf(voters)) {
       return false;
     }
     rounds.headMap(round).clear();
@@ -101,6 +111,6 @@ final class Grants {
     for (var listed : lists) {
       omissions += listed.holders().contains(node) ? 0 : 1;
     }
-    return omissions >= majority;
+    return omissions >= majorityOf(voters);
   }
 }

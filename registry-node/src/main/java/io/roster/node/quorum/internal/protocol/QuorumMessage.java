@@ -6,7 +6,7 @@ import java.util.Set;
 
 /** A message between two nodes that have the quorum enabled. Any of them may be lost. */
 public sealed interface QuorumMessage {
-  /** The first message on a link. It is repeated, in case it was lost. */
+  /** The sender's wish, and the first message on a link. It is repeated, in case it was lost. */
   record Hello(Set<NodeName> voters) implements QuorumMessage {}
 
   /**
@@ -14,8 +14,10 @@ public sealed interface QuorumMessage {
    *
    * @param round the time of sending, on the sender's clock
    * @param extensions see {@link TenureTiming#EXTENSION}
+   * @param voters the list by which the sender counts. Empty from release cad23193, which counts by
+   *     that of its {@link Hello}
    */
-  record Renew(long round, int extensions) implements QuorumMessage {}
+  record Renew(long round, int extensions, Set<NodeName> voters) implements QuorumMessage {}
 
   /** Grants a lease, and lists all nodes whose leases the voter counts as running. */
   record Grant(long round, Set<NodeId> holders) implements QuorumMessage {}

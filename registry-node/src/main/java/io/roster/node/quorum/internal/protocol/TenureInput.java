@@ -1,10 +1,15 @@
 package io.roster.node.quorum.internal.protocol;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import java.util.List;
 
 /** An input of a {@link TenureMachine}. */
 public sealed interface TenureInput {
   record Start() implements TenureInput {}
+
+  /** The list of the newest log that this node has seen. */
+  record Voters(List<NodeName> names) implements TenureInput {}
 
   record LinkUp(NodeId peer) implements TenureInput {}
 

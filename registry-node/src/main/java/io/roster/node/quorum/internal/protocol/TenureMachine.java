@@ -1,10 +1,12 @@
 package io.roster.node.quorum.internal.protocol;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Machine;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,14 +33,18 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
   private static final int DIGESTS_WITHOUT_HELLO = 7;
 
   private final NodeId self;
-  private final Set<NodeName> voters;
+  private final Set<NodeName> wish;
   private final Voter voter;
   private final Grants grants;
 
   /** The linked nodes, and after how many more digests each counts as disagreeing. */
   private final Map<NodeId, Long> linked = new LinkedHashMap<>();
 
+  /** What the linked nodes wish for. */
+  private final Map<NodeId, Set<NodeName>> wishes = new HashMap<>();
+
   private final List<TenureEffect> effects = new ArrayList<>();
+  private SortedSet<NodeName> voters;
   private Phase phase = Phase.WAITING;
   private boolean isLeaving;
   private int extensions;
@@ -58,9 +64,11 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     ENDING
   }
 
-  public TenureMachine(NodeId self, Set<NodeName> voters, long nowNanos) {
+  /** The wish counts until {@link TenureInput.Voters} arrives. */
+  public TenureMachine(NodeId self, Set<NodeName> wish, long nowNanos) {
     this.self = self;
-    this.voters = voters;
+    this.wish = wish;
+    voters = ImmutableSortedSet.copyOf(wish);
     voter = new Voter(nowNanos);
     grants = new Grants(self, voters);
     renewNanos = nowNanos;
@@ -72,11 +80,15 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     expire(nowNanos);
     switch (input) {
       case TenureInput.Start() -> {}
+      case TenureInput.Voters(var names) -> countBy(ImmutableSortedSet.copyOf(names), nowNanos);
       case TenureInput.LinkUp(var peer) -> {
         linked.putIfAbsent(peer, (long) DIGESTS_WITHOUT_HELLO);
-        effects.add(new TenureEffect.Send(peer, new QuorumMessage.Hello(voters)));
+        effects.add(new TenureEffect.Send(peer, new QuorumMessage.Hello(wish)));
       }
-      case TenureInput.LinkDown(var peer) -> linked.remove(peer);
+      case TenureInput.LinkDown(var peer) -> {
+        linked.remove(peer);
+        wishes.remove(peer);
+      }
       case TenureInput.Received(var from, var message) -> receive(from, message, nowNanos);
       case TenureInput.PlainDigest(var from) ->
           linked.computeIfPresent(from, (_, left) -> left - 1);
@@ -91,7 +103,7 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     expire(nowNanos);
     if (nowNanos >= helloNanos) {
       helloNanos = nowNanos + HELLO_NANOS;
-      sendToAll(new QuorumMessage.Hello(voters));
+      sendToAll(new QuorumMessage.Hello(wish));
     }
     if (nowNanos >= renewNanos) {
       renewNanos = nowNanos + RENEW_NANOS;
@@ -109,9 +121,30 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     return Math.min(renewNanos, untilNanos);
   }
 
+  private void countBy(SortedSet<NodeName> list, long nowNanos) {
+    if (!list.equals(voters)) {
+      voters = list;
+      grants.countBy(list);
+      renewNanos = nowNanos;
+    }
+  }
+
+  /**
+   * A voter that knows a newer list stops the polls with an older one. A node of release cad23193
+   * counts by its wish, which is safe while its majorities overlap those of the list.
+   */
+  private boolean countsRightly(NodeId node, QuorumMessage.Renew request) {
+    if (!request.voters().isEmpty()) {
+      return request.voters().equals(voters);
+    }
+    Set<NodeName> theirs = wishes.getOrDefault(node, Set.of());
+    return Grants.majorityOf(theirs) + Grants.majorityOf(voters) > Sets.union(theirs, voters).size()
+        || theirs.isEmpty();
+  }
+
   private void renew(long nowNanos) {
     grants.open(nowNanos);
-    var request = new QuorumMessage.Renew(nowNanos, extensions);
+    var request = new QuorumMessage.Renew(nowNanos, extensions, voters);
     for (NodeId peer : linked.keySet()) {
       if (voters.contains(peer.name())) {
         send(peer, request, nowNanos);
@@ -136,8 +169,12 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
 
   private void receive(NodeId from, QuorumMessage message, long nowNanos) {
     switch (message) {
-      case QuorumMessage.Hello(var theirs) ->
-          linked.replace(from, theirs.equals(voters) ? Long.MAX_VALUE : 0);
+      case QuorumMessage.Hello(var theirs) -> {
+        if (linked.replace(from, theirs.equals(wish) ? Long.MAX_VALUE : 0) != null) {
+          wishes.put(from, theirs);
+        }
+      }
+      case QuorumMessage.Renew request when !countsRightly(from, request) -> {}
       case QuorumMessage.Renew request ->
           voter.grant(from, request, nowNanos).ifPresent(grant -> send(from, grant, nowNanos));
       case QuorumMessage.Grant grant -> {
@@ -218,7 +255,11 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
   private void publish() {
     var status =
         new TenureStatus(
-            phase == Phase.HELD, grants.reachableVoters(), grants.otherHolders(), disagreeing);
+            phase == Phase.HELD,
+            voters,
+            grants.reachableVoters(),
+            grants.otherHolders(),
+            disagreeing);
     if (!status.equals(published)) {
       published = status;
       effects.add(new TenureEffect.Publish(status));

@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The leases that this node has granted. It grants one to any node that asks, even if their voters
- * differ: majorities then still overlap while one voter is added or removed.
- */
+/** The leases that this node has granted. */
 final class Voter {
   private static final long EXPIRY_NANOS = TenureTiming.EXPIRY.toNanos();
 

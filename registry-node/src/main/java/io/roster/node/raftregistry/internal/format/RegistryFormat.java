@@ -7,12 +7,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.RegistryWire;
-import io.roster.node.common.internal.Words;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -50,12 +47,6 @@ public final class RegistryFormat {
   private static final int CHUNK_BYTES = 32 << 10;
 
   private RegistryFormat() {}
-
-  public static Map<String, String> encodable(Map<String, String> metadata) {
-    var result = new HashMap<String, String>();
-    metadata.forEach((key, value) -> result.put(Words.encodable(key), Words.encodable(value)));
-    return result;
-  }
 
   /**
    * A chunk is the version and then items, each after its length. It is encoded when it is read.

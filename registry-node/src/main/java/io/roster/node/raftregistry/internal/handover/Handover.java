@@ -42,6 +42,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,14 +73,22 @@ public final class Handover implements NameEngine {
   private Consumer<HandoverStage> onStage = _ -> {};
 
   record Node(
-      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {}
+      ProcessSystem system,
+      Transport transport,
+      NodeOptions options,
+      Optional<LogFolder> folder,
+      BooleanSupplier awaitsLinks) {}
 
-  /** Create it before the names start. */
+  /** Create it before the names start. A first founding waits while it {@code awaitsLinks}. */
   public Handover(
-      NamesContext context, TableEngine table, NodeOptions options, Optional<LogFolder> folder) {
+      NamesContext context,
+      TableEngine table,
+      NodeOptions options,
+      Optional<LogFolder> folder,
+      BooleanSupplier awaitsLinks) {
     this.context = context;
     this.table = table;
-    node = new Node(context.system, context.transport, options, folder);
+    node = new Node(context.system, context.transport, options, folder, awaitsLinks);
     configured = Tenure.of(node.system);
     stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
     if (options.quorumVoters().isEmpty() && folder.filter(LogFile::retire).isPresent()) {
@@ -285,8 +294,7 @@ public final class Handover implements NameEngine {
    */
   private void joinDefaultMode(LeasesSwitch ofLeases) {
     NodeName self = node.system.node().name();
-    boolean hasReadDisk =
-        !configured.voters().contains(self) || status().copies().containsKey(self);
+    boolean hasReadDisk = !configured.list().contains(self) || status().copies().containsKey(self);
     if (hasReadDisk && (!hasEverHeld || status().isCertainlyUnused())) {
       LOG.info(
           "{}: decides names without the voters until all nodes have --quorum", node.system.node());
@@ -331,7 +339,7 @@ public final class Handover implements NameEngine {
     LogSide log = requireNonNull(side);
     boolean holds = held != null && context.part.nowNanos() < held.untilNanos();
     // A voter is silent after its start, so it has met the others before it holds the quorum.
-    boolean mayBegin = holds && configured.voters().contains(node.system.node().name());
+    boolean mayBegin = holds && configured.list().contains(node.system.node().name());
     peers.forgetGone(it -> held == null || held.otherHolders().contains(it));
     if (stage == EMPTY && hasLogBegun()) {
       enter(AWAITS_LOG);

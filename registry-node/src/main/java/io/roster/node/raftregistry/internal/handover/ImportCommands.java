@@ -10,7 +10,6 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.raftregistry.internal.format.RegistryChange.NameSetTo;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
-import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +41,7 @@ record ImportCommands(NodeId self, ClaimTable table, LeasesSwitch.Remains leases
                         it.since(),
                         0,
                         it.replaces(),
-                        RegistryFormat.encodable(it.metadata()),
+                        it.metadata(),
                         it.id().number()))
             .iterator();
     return Iterators.transform(

@@ -17,6 +17,7 @@ import io.roster.node.names.internal.engine.NamesContext;
 import io.roster.node.quorum.internal.QuorumPart;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
+import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.raftregistry.internal.RaftRegistry;
 import io.roster.node.raftregistry.internal.state.RegistryState;
 import java.util.function.Consumer;
@@ -47,7 +48,9 @@ final class LogSide {
             node.options().cluster(),
             tenure.voters(),
             node.folder(),
-            () -> new RegistryState(node.options().longestLease()));
+            () -> new RegistryState(node.options().longestLease()),
+            RegistryState.waitForForgottenLeases(node.options().longestLease()),
+            node.awaitsLinks());
     Function<LogView, LogPart> log =
         shown -> {
           view = new StagedView(shown, () -> thread.execute(handover::review));
@@ -66,9 +69,11 @@ final class LogSide {
         };
     registry =
         new RaftRegistry(
-            new RaftRegistry.Setup(
-                system.node(), tenure.voters(), HybridClock.system(), NameBudget.of(system), log),
+            new RaftRegistry.Setup(system.node(), HybridClock.system(), NameBudget.of(system), log),
             new NameEngine.Ports(thread, names.replica, effects));
+    requireNonNull(logPart).onVoters(list -> quorum.send(new TenureInput.Voters(list)));
+    var _ =
+        tenure.onChange(() -> requireNonNull(logPart).setDissenters(tenure.status().disagreeing()));
     SickNodes sick = SickNodes.of(system);
     sick.onChange(() -> requireNonNull(logPart).giveWay(sick.isAside(system.node().name())));
   }

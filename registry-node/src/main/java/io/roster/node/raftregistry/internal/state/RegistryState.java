@@ -1,5 +1,6 @@
 package io.roster.node.raftregistry.internal.state;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
@@ -107,6 +108,12 @@ public final class RegistryState implements LogState {
   /** Only a founding reads {@code longestLease}. */
   public RegistryState(Optional<Duration> longestLease) {
     this.longestLease = longestLease.orElse(Duration.ZERO);
+  }
+
+  /** How long a lease of a log that these voters do not have may last, with a margin. */
+  public static Duration waitForForgottenLeases(Optional<Duration> longestLease) {
+    Duration longest = Comparators.max(longestLease.orElse(Duration.ZERO), DEFAULT_LEASE);
+    return longest.dividedBy(10).multipliedBy(11);
   }
 
   /** Lost entries may have granted any name, and renewed any lease. */

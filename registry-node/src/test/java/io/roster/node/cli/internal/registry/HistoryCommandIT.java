@@ -7,6 +7,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.NodeMode;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.Main;
@@ -24,8 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(240)
 class HistoryCommandIT {
@@ -34,8 +38,19 @@ class HistoryCommandIT {
 
   @Test
   void the_command_and_the_page_have_the_reason_that_only_another_node_knows() throws Exception {
-    try (var a = RosterNode.start(NodeOptions.loopback("a"));
-        var b = RosterNode.start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())))) {
+    checkHistory(NodeMode.DEFAULT);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"VOTERS", "TURNED_ON"})
+  void so_they_do_with_voters(NodeMode mode) throws Exception {
+    checkHistory(mode);
+  }
+
+  private static void checkHistory(NodeMode mode) throws Exception {
+    try (var a = mode.start(NodeOptions.loopback("a"));
+        var b = mode.join(a, NodeOptions.loopback("b"))) {
       await().atMost(TIMEOUT).until(() -> a.membership().member(b.id().name()).isPresent());
       Pid owner = b.system().spawn(self -> self.receive(Void.class));
       await()

@@ -15,11 +15,12 @@ class VoterDistancesTest {
 
   @Test
   void a_reply_with_the_clock_of_an_earlier_run_gives_no_negative_round_trip() {
-    var distances = new VoterDistances(A, List.of(A, B, C), () -> NOW_NANOS, (_, _) -> {});
+    var distances = new VoterDistances(A, () -> NOW_NANOS, (_, _) -> {});
 
+    distances.ping(List.of(A, B, C), 0, /* givesWay= */ false);
     distances.receive(B, new Pong(NOW_NANOS + 500, 0));
     distances.receive(C, new Pong(NOW_NANOS - 30, 0));
-    distances.ping(0, /* givesWay= */ false);
+    distances.ping(List.of(A, B, C), 0, /* givesWay= */ false);
 
     assertThat(distances.tripNanos()).isEqualTo(30);
   }

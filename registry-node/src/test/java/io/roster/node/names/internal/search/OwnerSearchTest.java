@@ -160,7 +160,7 @@ class OwnerSearchTest {
   }
 
   private void verify(boolean isValid) {
-    var reply = new Verified(sent.remove().registrations(), List.of(isValid));
+    var reply = new Verified(sent.remove().registrations(), List.of(isValid), false);
     search.onVerified(reply);
     clock.advance(0);
   }

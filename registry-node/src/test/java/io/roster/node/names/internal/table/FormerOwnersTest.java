@@ -73,11 +73,10 @@ class FormerOwnersTest {
     shown.clear();
     receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
     var asked = List.of(new NamesMessage.Registered(NAME, earlier.id()));
-    assertThat(table.tick(0))
-        .contains(new NamesEffect.Send(List.of(B), new NamesMessage.Verify(asked)));
+    assertThat(table.tick(0)).contains(doubt(earlier, later.epoch() + 1, false));
     assertThat(shown).isEmpty();
 
-    receive(B, new NamesMessage.Verified(asked, List.of(isValid)));
+    receive(B, new NamesMessage.Verified(asked, List.of(isValid), true));
 
     assertThat(table.table().claim(NAME.value()))
         .isEqualTo(Optional.of(earlier).filter(_ -> isValid));
@@ -102,9 +101,9 @@ class FormerOwnersTest {
     assertThat(shown)
         .containsExactly(Optional.of(first.owner()), Optional.of(second.owner()), Optional.empty());
     var asked = List.of(new NamesMessage.Registered(lock, first.id()));
-    assertThat(effects).contains(new NamesEffect.Send(List.of(B), new NamesMessage.Verify(asked)));
+    assertThat(effects).contains(doubt(first, second.epoch(), false));
 
-    receive(B, new NamesMessage.Verified(asked, List.of(isValid)));
+    receive(B, new NamesMessage.Verified(asked, List.of(isValid), true));
 
     assertThat(table.table().claim(lock.value()))
         .isEqualTo(Optional.of(first).filter(_ -> isValid));
@@ -116,9 +115,7 @@ class FormerOwnersTest {
     receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
     table.tick(0);
 
-    var asked = List.of(new NamesMessage.Registered(NAME, earlier.id()));
-    assertThat(table.tick(1_000_000_000L))
-        .contains(new NamesEffect.Send(List.of(B), new NamesMessage.Verify(asked)));
+    assertThat(table.tick(SECOND)).contains(doubt(earlier, later.epoch() + 1, false));
   }
 
   @Test
@@ -225,6 +222,69 @@ class FormerOwnersTest {
     receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
 
     assertThat(shown).containsExactly(owner(later), Optional.empty());
+  }
+
+  /** The former owner's node has missed the takeover, and the name may have a new owner. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_node_that_returns_with_a_replaced_claim_is_told_so(boolean isTakenAgain) {
+    Claim successor = successorOf(earlier, C);
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
+    receive(C, new NamesMessage.Delta(0, List.of(hold(successor), drop(successor))));
+    handle(new NamesInput.MemberDown(B));
+    if (isTakenAgain) {
+      receive(C, new NamesMessage.Delta(2, List.of(hold(later))));
+    }
+    collect(table.tick(10 * SECOND));
+    shown.clear();
+
+    handle(new NamesInput.MemberUp(B));
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
+    var asked = List.of(new NamesMessage.Registered(NAME, earlier.id()));
+    receive(B, new NamesMessage.Verified(asked, List.of(true), false));
+
+    assertThat(table.tick(10 * SECOND))
+        .contains(doubt(earlier, isTakenAgain ? later.epoch() : successor.epoch() + 1, true));
+    assertThat(shown).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_node_denies_and_drops_a_claim_when_either_end_knows_its_successor(boolean knowsItself) {
+    Claim own = register(1);
+    if (knowsItself) {
+      Claim successor = successorOf(own, C);
+      receive(C, new NamesMessage.Delta(0, List.of(hold(successor), drop(successor))));
+    }
+
+    receive(B, doubt(own, own.epoch() + 1, !knowsItself).message());
+
+    assertThat(table.tick(0)).contains(reply(own, false));
+    assertThat(table.claims(NAME)).isEmpty();
+  }
+
+  @Test
+  void a_doubted_owner_gets_a_higher_token_before_its_node_confirms_it() {
+    Claim own = register(1);
+    var _ = table.tick(0);
+    Claim raised = own.withEpoch(own.epoch() + 11);
+
+    receive(B, doubt(own, own.epoch() + 10, false).message());
+
+    var change = new NamesMessage.Delta(1, List.of(hold(raised)));
+    assertThat(table.tick(0))
+        .containsSubsequence(new NamesEffect.Send(List.of(B, C), change), reply(own, true));
+  }
+
+  private static NamesEffect.Send doubt(Claim claim, long floor, boolean isReplaced) {
+    var asked = new NamesMessage.Registered(claim.name(), claim.id());
+    return new NamesEffect.Send(List.of(B), new NamesMessage.Doubt(asked, floor, isReplaced));
+  }
+
+  private static NamesEffect reply(Claim claim, boolean isValid) {
+    var asked = List.of(new NamesMessage.Registered(claim.name(), claim.id()));
+    return new NamesEffect.Send(
+        List.of(B), new NamesMessage.Verified(asked, List.of(isValid), true));
   }
 
   private Claim register(long number) {

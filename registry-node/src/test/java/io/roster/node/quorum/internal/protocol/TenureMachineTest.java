@@ -29,17 +29,46 @@ class TenureMachineTest {
   void a_restarted_voter_neither_grants_nor_holds_until_its_earlier_grants_have_expired() {
     machine = new TenureMachine(A, VOTERS, 0);
     long early = tick(TenureTiming.EXPIRY.minus(TenureTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(1, 0));
+    receive(OTHER, new QuorumMessage.Renew(1, 0, VOTERS));
     grant(B, early);
     grant(C, early);
     assertThat(sent).isEmpty();
     assertThat(status.isHeld()).isFalse();
 
     grant(B, tick(TenureTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(2, 0));
+    receive(OTHER, new QuorumMessage.Renew(2, 0, VOTERS));
 
     assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER)));
     assertThat(status.isHeld()).isTrue();
+  }
+
+  @Test
+  void a_voter_grants_only_polls_that_count_by_its_list() {
+    machine = new TenureMachine(A, VOTERS, 0);
+    var _ = tick(TenureTiming.EXPIRY);
+    var list = Set.of(A.name(), B.name());
+    var _ = machine.handle(new TenureInput.Voters(List.copyOf(list)), nowNanos);
+    sent.clear();
+
+    receive(OTHER, new QuorumMessage.Renew(1, 0, VOTERS));
+    receive(OTHER, new QuorumMessage.Renew(2, 0, list));
+
+    assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER)));
+  }
+
+  @Test
+  void a_released_node_gets_grants_while_its_majorities_overlap_those_of_the_list() {
+    machine = new TenureMachine(A, VOTERS, 0);
+    var _ = tick(TenureTiming.EXPIRY);
+    var _ = machine.handle(new TenureInput.LinkUp(OTHER), nowNanos);
+    sent.clear();
+
+    receive(OTHER, new QuorumMessage.Hello(Set.of(A.name())));
+    receive(OTHER, new QuorumMessage.Renew(1, 0, Set.of()));
+    receive(OTHER, new QuorumMessage.Hello(Set.of(A.name(), B.name())));
+    receive(OTHER, new QuorumMessage.Renew(2, 0, Set.of()));
+
+    assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER)));
   }
 
   @Test
@@ -133,19 +162,20 @@ class TenureMachineTest {
     long second = tick(TenureTiming.RENEW);
 
     assertThat(sent)
-        .contains(new QuorumMessage.Renew(first, 4), new QuorumMessage.Renew(second, 4));
+        .contains(
+            new QuorumMessage.Renew(first, 4, VOTERS), new QuorumMessage.Renew(second, 4, VOTERS));
   }
 
   @Test
   void a_voter_lists_a_holder_until_its_tenure_and_its_extensions_have_expired() {
     machine = new TenureMachine(A, VOTERS, 0);
     nowNanos += TenureTiming.EXPIRY.toNanos();
-    receive(OTHER, new QuorumMessage.Renew(1, 4));
+    receive(OTHER, new QuorumMessage.Renew(1, 4, VOTERS));
 
     nowNanos += TenureTiming.EXPIRY.plus(TenureTiming.EXTENSION.multipliedBy(4)).toNanos() - 1;
-    receive(B, new QuorumMessage.Renew(2, 0));
+    receive(B, new QuorumMessage.Renew(2, 0, VOTERS));
     nowNanos++;
-    receive(B, new QuorumMessage.Renew(3, 0));
+    receive(B, new QuorumMessage.Renew(3, 0, VOTERS));
 
     assertThat(sent)
         .endsWith(

@@ -9,14 +9,14 @@ import ch.qos.logback.core.AppenderBase;
 import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
-import io.roster.junit.TestCluster;
+import io.roster.junit.Difference;
+import io.roster.junit.Mode;
+import io.roster.junit.ModeTest;
 import io.roster.node.RosterNode;
-import io.roster.node.config.NodeOptions;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,20 +66,25 @@ class BlockedLogTest {
     backend.detachAppender(appender);
   }
 
-  @Test
-  void an_owner_ends_and_the_cluster_heals_while_the_log_is_blocked() throws Exception {
-    var voters =
-        Stream.of("a", "b", "c").map(it -> NodeOptions.loopback(it).withQuorum("a", "b", "c"));
-    try (var cluster = TestCluster.start(voters.toList())) {
+  @ModeTest
+  void an_owner_ends_and_the_cluster_heals_while_the_log_is_blocked(Mode mode) throws Exception {
+    try (var cluster = mode.start(3)) {
       var c = cluster.node("c");
       var exit = new CompletableFuture<ExitReason>();
       c.system().whenExited(ownerOn(c), exit::complete);
 
       cluster.split("c");
 
-      assertThat(exit.join()).isInstanceOf(ExitReason.QuorumLost.class);
-      var _ = ownerOn(cluster.node("a"));
-      cluster.heal();
+      var a = cluster.node("a");
+      if (mode.hasVoters(Difference.GRANTS_IN_A_SPLIT)) {
+        assertThat(exit.join()).isInstanceOf(ExitReason.QuorumLost.class);
+        var _ = ownerOn(a);
+        cluster.heal();
+      } else {
+        a.system().whenExited(ownerOn(a), exit::complete);
+        cluster.heal();
+        assertThat(exit.join()).isInstanceOf(ExitReason.NameConflict.class);
+      }
       assertThat(c.quorum().await(Duration.ofMinutes(1))).isTrue();
     }
   }

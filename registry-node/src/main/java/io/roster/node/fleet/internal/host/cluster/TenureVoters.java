@@ -20,7 +20,7 @@ public record TenureVoters(Tenure tenure, Supplier<Set<NodeId>> holders) impleme
 
   @Override
   public boolean isMajority(Set<NodeId> nodes) {
-    Set<NodeName> voters = tenure.voters();
+    Set<NodeName> voters = tenure.list();
     var names = nodes.stream().filter(holders.get()::contains).map(NodeId::name);
     return 2 * names.filter(voters::contains).count() > voters.size();
   }

@@ -17,6 +17,7 @@ import io.roster.node.log.internal.protocol.AppliedLog;
 import io.roster.node.log.wire.LogCodec;
 import io.roster.testkit.sim.SimScheduler;
 import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -85,9 +86,11 @@ class VoterReplicaTest {
             () -> state,
             thread,
             simulation.fork(),
-            100);
+            100,
+            Duration.ZERO,
+            () -> false);
     var store = new VoterStore(context, new DiskWatch(thread));
-    var seats = new Seats(0, List.of(store.voter().id()), List.of());
+    var seats = new Seats(0, List.of(store.voter().id()), List.of(), List.of());
     var image = new AppliedLog(state, LogSnapshot.NONE).wholeImage();
     store.adopt(new LogSnapshot(new Lineage(List.of(1L)), 0, 1, seats, image), 1);
     var replica = new VoterReplica(context, store, (_, _) -> {}, Runnable::run, heapMib << 20);

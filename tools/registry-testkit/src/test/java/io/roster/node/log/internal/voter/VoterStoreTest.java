@@ -27,6 +27,7 @@ import io.roster.testkit.raft.HookedFolder;
 import io.roster.testkit.sim.SimScheduler;
 import io.roster.testkit.sim.Simulation;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ class VoterStoreTest {
   private static final NodeId NODE = new NodeId(new NodeName("a"), 1);
   private static final VoterId ID = new VoterId(NODE.name(), 7);
   private static final VoterId OTHER = new VoterId(new NodeName("b"), 8);
-  private static final Seats SEATS = new Seats(1, List.of(ID), List.of(OTHER));
+  private static final Seats SEATS = new Seats(1, List.of(ID), List.of(OTHER), List.of());
   private static final Lineage LINEAGE = new Lineage(List.of(4L, 5L));
   private static final List<ByteString> ITEMS = List.of(ByteString.copyFromUtf8("item"));
 
@@ -180,7 +181,9 @@ class VoterStoreTest {
             states,
             thread,
             simulation.fork(),
-            30),
+            30,
+            Duration.ZERO,
+            () -> false),
         watch);
   }
 }

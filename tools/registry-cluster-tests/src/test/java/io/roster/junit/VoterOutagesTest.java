@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What was confirmed stays. The holders use no client, which would give up during an outage. */
 @Timeout(180)
-class LoggedOutagesTest {
+class VoterOutagesTest {
 
   private static final List<String> VOTERS = List.of("a", "b", "c");
   private static final Duration TTL = Duration.ofMinutes(2);
@@ -57,7 +57,7 @@ class LoggedOutagesTest {
   @AutoClose private final TestCluster cluster;
   private final String holder;
 
-  LoggedOutagesTest(Mode mode) {
+  VoterOutagesTest(Mode mode) {
     cluster = mode.start(TestCluster.optionsOf(3, false));
     holder = open();
   }

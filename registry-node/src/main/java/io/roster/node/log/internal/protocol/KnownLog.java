@@ -1,0 +1,96 @@
+package io.roster.node.log.internal.protocol;
+
+import io.roster.core.identity.NodeName;
+import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogMessage.Seen;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The newest log and list of voters that a node has seen, and what the operator wishes for.
+ * Thread-safe, so that neither a busy view nor a blocked disk delays the news of a list.
+ */
+public final class KnownLog {
+  public final List<NodeName> wish;
+
+  /** The logs of the wished voters that are linked. */
+  private final Map<NodeName, Lineage> copies = new HashMap<>();
+
+  private volatile Seen seen;
+  private volatile List<NodeName> voters;
+  private volatile Set<NodeName> dissenters = Set.of();
+  private Runnable onChange = () -> {};
+
+  public KnownLog(List<NodeName> wish, Seen remembered) {
+    this.wish = wish;
+    seen = remembered;
+    voters = votersOf(remembered);
+  }
+
+  private List<NodeName> votersOf(Seen log) {
+    return log.lineage().isEmpty() ? wish : log.seats().voters();
+  }
+
+  public Seen seen() {
+    return seen;
+  }
+
+  /** The voters that count, by name. The wish counts only until a log is known. */
+  public List<NodeName> voters() {
+    return voters;
+  }
+
+  /** The linked nodes with another wish, whether or not they vote. */
+  Set<NodeName> dissenters() {
+    return dissenters;
+  }
+
+  public void setDissenters(Set<NodeName> nodes) {
+    dissenters = nodes;
+  }
+
+  /** Runs the listener now and after each change of {@link #seen}. It must not block. */
+  public synchronized void onChange(Runnable listener) {
+    Runnable earlier = onChange;
+    onChange =
+        () -> {
+          earlier.run();
+          listener.run();
+        };
+    listener.run();
+  }
+
+  /** A foreign log counts only when most wished voters have it. */
+  public synchronized void heard(NodeName voter, Status status) {
+    Seen stored = status.seen();
+    if (wish.contains(voter)) {
+      copies.put(voter, stored.lineage());
+    }
+    if (stored.lineage().isForeignTo(seen.lineage())
+        && 2 * Collections.frequency(copies.values(), stored.lineage()) > wish.size()) {
+      set(stored);
+    } else {
+      heard(stored);
+    }
+  }
+
+  public synchronized void heard(Seen other) {
+    if (other.isNewerThan(seen)) {
+      set(other);
+    }
+  }
+
+  public synchronized void forget(NodeName voter) {
+    copies.remove(voter);
+  }
+
+  private void set(Seen next) {
+    voters = votersOf(next);
+    seen = next;
+    onChange.run();
+  }
+}

@@ -1,0 +1,54 @@
+package io.roster.node.log.internal.protocol;
+
+import io.roster.core.identity.NodeName;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether a voter's log may have been replaced while its disk was away: limit D of {@code
+ * founding.pml}. A founding needs a node of each name, so a voter that has run all along would
+ * know.
+ */
+public final class RestartDoubt {
+  private final Duration wait;
+  private List<NodeName> unheard = List.of();
+  private boolean isOver;
+  private long ledNanos = Long.MAX_VALUE;
+
+  /** A successor's leases can last for {@code wait} after it has lost its majority. */
+  public RestartDoubt(Duration wait) {
+    this.wait = wait;
+  }
+
+  /** Call it only while the voter's store is open. */
+  public void review(Status own, PresentVoters present, boolean hasFounded, long nowNanos) {
+    if (isOver) {
+      return;
+    }
+    if (own.leader().isPresent()) {
+      ledNanos = Math.min(ledNanos, nowNanos);
+    }
+    unheard = present.known.voters().stream().filter(it -> present.of(it).isEmpty()).toList();
+    boolean hasWitness =
+        !own.lineage().isEmpty()
+            && present.all().stream()
+                .anyMatch(it -> !it.hasDoubt() && it.lineage().equals(own.lineage()));
+    isOver = hasFounded || unheard.isEmpty() || hasWitness || ledNanos <= nowNanos - wait.toNanos();
+  }
+
+  public boolean isOpen() {
+    return !isOver;
+  }
+
+  /** Why nodes must grant nothing, and report no lease as ended. */
+  public Optional<String> reason() {
+    if (isOver) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the voters have restarted without %s, which may know a newer log. They grant nothing until all voters run, or for %d s"
+            .formatted(unheard, Math.ceilDiv(wait.toMillis(), 1000)));
+  }
+}
