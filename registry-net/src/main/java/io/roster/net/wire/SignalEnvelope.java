@@ -40,6 +40,9 @@ public record SignalEnvelope(
     /** A signal other than a message. */
     record Plain(Signal signal) implements Content {}
 
+    /** A {@code Down} whose process has certainly exited, unlike one that has failed a call. */
+    record Exited(Signal.Down down) implements Content {}
+
     /** A message was refused. If it was a reply, the request has run. */
     record Refusal(Optional<Alias> replyTo, SendResult why, String type, boolean isReply)
         implements Content {}

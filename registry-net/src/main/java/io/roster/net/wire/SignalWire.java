@@ -34,6 +34,7 @@ public final class SignalWire {
       case Content.Body written ->
           throw new IllegalStateException("invariant: it was written above");
       case Content.Plain(Signal signal) -> putSignal(frame, signal);
+      case Content.Exited(Signal.Down down) -> frame.setDown(encode(down).setExited(true));
       case Content.Refusal refusal -> frame.setRefusal(encode(refusal));
     }
     return frame.build().toByteString();
@@ -75,7 +76,7 @@ public final class SignalWire {
     return Unlink.newBuilder().setFrom(IdentityWire.toProto(from)).setId(id).build();
   }
 
-  private static io.roster.proto.signals.Down encode(Signal.Down down) {
+  private static io.roster.proto.signals.Down.Builder encode(Signal.Down down) {
     var proto =
         io.roster.proto.signals.Down.newBuilder()
             .setRef(IdentityWire.toProto(down.ref()))
@@ -85,7 +86,7 @@ public final class SignalWire {
       case Alias alias -> proto.setAlias(IdentityWire.toProto(alias));
       case Named name -> proto.setNamed(encode(name));
     }
-    return proto.build();
+    return proto;
   }
 
   private static io.roster.proto.signals.Named encode(Named name) {
@@ -183,7 +184,10 @@ public final class SignalWire {
           new Content.Plain(new Signal.Monitor(IdentityWire.fromProto(message.getMonitor())));
       case DEMONITOR ->
           new Content.Plain(new Signal.Demonitor(IdentityWire.fromProto(message.getDemonitor())));
-      case DOWN -> new Content.Plain(decode(message.getDown()));
+      case DOWN -> {
+        Signal.Down down = decode(message.getDown());
+        yield message.getDown().getExited() ? new Content.Exited(down) : new Content.Plain(down);
+      }
       case REFUSAL -> decode(self, message.getRefusal());
       case SIGNAL_NOT_SET -> throw new WireException("expected a signal, got an unknown one");
     };

@@ -10,6 +10,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.wire.SignalEnvelope.CallMonitor;
@@ -62,6 +63,18 @@ class SignalWireTest {
 
     assertThat(read.content())
         .isEqualTo(new Content.Plain(new Signal.Exit(PID, stop.reason(), false)));
+  }
+
+  @Test
+  void a_down_of_an_older_node_does_not_say_that_the_server_has_exited() throws Exception {
+    var down = new Signal.Down(new Ref(NODE, 1), PID, ExitReason.killed());
+    var envelope = new SignalEnvelope(7, Optional.empty(), new Content.Exited(down), "");
+    var older = SignalFrame.parseFrom(SignalWire.encode(envelope)).toBuilder();
+    older.getDownBuilder().clearExited();
+
+    assertThat(SignalWire.decode(NODE, NODE, SignalWire.encode(envelope))).isEqualTo(envelope);
+    assertThat(SignalWire.decode(NODE, NODE, older.build().toByteString()).content())
+        .isEqualTo(new Content.Plain(down));
   }
 
   @Test

@@ -84,6 +84,7 @@ class WireFuzzTest {
             reasons().map(reason -> new Content.Plain(new Signal.Exit(PID, reason, true))),
             reasons().map(reason -> new Content.Plain(new Signal.Stop(PID, reason))),
             reasons().map(reason -> new Content.Plain(new Signal.Down(REF, PID, reason))),
+            reasons().map(reason -> new Content.Exited(new Signal.Down(REF, PID, reason))),
             Stream.of(
                     new Signal.Down(REF, ALIAS, ExitReason.killed()),
                     new Signal.Down(REF, new Named(NAME, OTHER.name()), ExitReason.noProcess()),

@@ -13,6 +13,7 @@ import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
@@ -55,7 +56,6 @@ public final class Locks {
    * token wins whatever resolver names use, because a fenced resource would refuse the other.
    */
 
-  private static final String OWNER = "owner";
   private static final int OWNER_CHARS_MAX = 200;
 
   private static final String STOPPING = "this node is stopping";
@@ -163,7 +163,7 @@ public final class Locks {
                 new Info(
                     claim.name().value().substring(Claim.LOCK_PREFIX.length()),
                     claim.owner().nodeName(),
-                    claim.metadata().getOrDefault(OWNER, ""),
+                    claim.metadata().getOrDefault(LockOwners.OWNER, ""),
                     names.token(claim.name().value(), claim.owner()).orElse(claim.epoch())))
         .sorted(Comparator.comparing(Info::name))
         .toList();
@@ -247,7 +247,7 @@ public final class Locks {
   }
 
   private static Map<String, String> metadataOf(Owned wanted) {
-    return Map.of(OWNER, describe(wanted));
+    return Map.of(LockOwners.OWNER, describe(wanted));
   }
 
   private static String describe(Owned wanted) {

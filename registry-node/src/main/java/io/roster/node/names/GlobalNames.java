@@ -404,7 +404,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * @hidden Internal: only Roster calls it.
    */
   public List<Claim> lockClaims() {
-    return part.replica.table.claims(Claim.LOCK_PREFIX).toList();
+    return Streams.stream(part.replica.claims(Claim.LOCK_PREFIX, "")).toList();
   }
 
   /**

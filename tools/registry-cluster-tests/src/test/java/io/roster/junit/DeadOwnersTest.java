@@ -7,8 +7,12 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.naming.Registration;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.wire.RegistryReply.Opened;
@@ -61,6 +65,74 @@ class DeadOwnersTest {
 
       assertThat(found.join())
           .containsExactly(Optional.empty(), Optional.empty(), List.of(), 0L, List.of());
+    }
+  }
+
+  @ModeTest
+  void after_a_call_has_failed_with_its_server_no_lookup_finds_that(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      RosterNode b = cluster.node("b");
+      Pid server = own(a, "chat");
+      var found = new CompletableFuture<Optional<Pid>>();
+      Request.of(b.system())
+          .send(server, "hello")
+          .whenDone(_ -> found.complete(b.names().whereis("chat")));
+      cluster.settle();
+
+      a.system().exit(server, ExitReason.killed());
+
+      assertThat(found.join()).isEmpty();
+    }
+  }
+
+  @ModeTest
+  void a_server_that_fails_a_call_and_keeps_running_is_still_found(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode b = cluster.node("b");
+      Pid server = leaseOf(cluster.node("a"), "web").owner(); // it fails every call
+      cluster.settle();
+
+      assertThat(failedCall(b, server)).isInstanceOf(CallFailure.ServerDown.class);
+
+      assertThat(b.names().await("web", Duration.ZERO)).contains(server);
+    }
+  }
+
+  @ModeTest
+  void a_down_for_a_process_of_an_earlier_run_hides_no_process_of_this_run(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode b = cluster.node("b");
+      NodeId earlierRun = cluster.addNode("d").id();
+      cluster.kill("d");
+      Pid living = own(cluster.addNode("d"), "chat");
+      var former = new Pid(earlierRun, living.serial());
+      cluster.settle();
+
+      b.system().whenExited(former, _ -> {});
+      assertThat(failedCall(b, former)).isInstanceOf(CallFailure.ServerDown.class);
+
+      assertThat(b.names().whereis("chat")).contains(living);
+    }
+  }
+
+  @ModeTest
+  void after_an_exit_signal_no_list_shows_a_lock_of_the_process(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      RosterNode b = cluster.node("b");
+      Pid owner =
+          a.system()
+              .spawn(
+                  self -> {
+                    var _ = a.locks().lock("job", TIMEOUT);
+                    self.receive(Void.class);
+                  });
+      await().atMost(TIMEOUT).until(() -> !b.locks().list().isEmpty());
+
+      signalExit(owner, b);
+
+      assertThat(b.locks().list()).isEmpty();
     }
   }
 
@@ -271,6 +343,11 @@ class DeadOwnersTest {
   private static void signalExit(Pid process, RosterNode to) {
     var exit = new Signal.Exit(process, ExitReason.normal(), true);
     var _ = SignalGateway.of(to.system()).deliver(process, spawn(to), exit);
+  }
+
+  private static CallFailure failedCall(RosterNode from, Pid server) {
+    var result = ServerRef.<String>of(from.system(), server).call(_ -> "hello", TIMEOUT);
+    return ((CallResult.Failed<Object>) result).failure();
   }
 
   private static List<NameEvent> eventsOf(RosterNode node) {

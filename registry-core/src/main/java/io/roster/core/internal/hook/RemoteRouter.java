@@ -46,6 +46,13 @@ public interface RemoteRouter {
   /** Tells a remote caller that its call does not run. By default, the call times out instead. */
   default void refuse(Pid from, Alias call, SendResult why) {}
 
+  /**
+   * Fires a monitor, and tells its node that {@code from} has exited and not only failed a call.
+   */
+  default void reportExit(Pid from, Signal.Down down) {
+    var unused = route(from, down.ref().node().name(), down);
+  }
+
   /** Sends a signal that is addressed to a node, such as {@link Signal.Down}. */
   SendResult route(Pid from, NodeName to, Signal signal);
 }

@@ -33,7 +33,13 @@ public final class SignalGateway {
   /** Monitors that remote processes have on local ones. */
   private final ConcurrentHashMap<Ref, ProcessCell> incoming = new ConcurrentHashMap<>();
 
-  private record Outgoing(Destination to, Object watcher) {}
+  private record Outgoing(Destination to, Object watcher) {
+
+    /** A server can fail a call, and keep running. */
+    boolean isCall() {
+      return watcher instanceof Request request && !request.isWatch();
+    }
+  }
 
   SignalGateway(ProcessRuntime system) {
     this.system = system;
@@ -135,9 +141,18 @@ public final class SignalGateway {
   }
 
   public void deliver(Pid from, Signal.Down down) {
-    // A server can fail a call, and keep running.
+    deliver(from, down, false);
+  }
+
+  /** See {@link RemoteRouter#reportExit}. */
+  public void deliverExit(Pid from, Signal.Down down) {
+    deliver(from, down, true);
+  }
+
+  private void deliver(Pid from, Signal.Down down, boolean isExit) {
     Outgoing monitor = outgoing.get(down.ref());
-    if (monitor != null && !(monitor.watcher instanceof Request it && !it.isWatch())) {
+    // A restarted node replies for the processes of its earlier run, whose serials it uses again.
+    if (monitor != null && leadsTo(monitor.to, from.node()) && (isExit || !monitor.isCall())) {
       noteExit(from, down.reason());
     }
     down(
@@ -252,7 +267,7 @@ public final class SignalGateway {
     // Watchers never see it: their node keeps the object of each monitor.
     Destination object = !isCall && reason instanceof ExitReason.NoProcess ? system.outside : to;
     var down = new Signal.Down(ref, object, reason);
-    system.exits.afterRelease(from, () -> system.router.route(from, ref.node().name(), down));
+    system.exits.afterRelease(from, () -> system.router.reportExit(from, down));
     return SendResult.delivered();
   }
 
@@ -279,14 +294,15 @@ public final class SignalGateway {
   boolean failCall(Ref ref, ExitReason reason) {
     ProcessCell cell = demonitor(ref);
     if (cell != null) {
-      sendDown(cell.pid(), new Signal.Down(ref, cell.pid(), reason));
+      var down = new Signal.Down(ref, cell.pid(), reason);
+      var unused = system.router.route(cell.pid(), ref.node().name(), down);
     }
     return cell != null;
   }
 
   void sendDown(Pid from, Signal.Down down) {
     incoming.remove(down.ref());
-    var unused = system.router.route(from, down.ref().node().name(), down);
+    system.router.reportExit(from, down);
   }
 
   private void down(Ref ref, ExitReason reason, boolean isMiss) {

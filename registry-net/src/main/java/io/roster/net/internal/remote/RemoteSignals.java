@@ -109,6 +109,13 @@ public final class RemoteSignals implements RemoteRouter {
   }
 
   @Override
+  public void reportExit(Pid from, Signal.Down down) {
+    var content = new Content.Exited((Signal.Down) details.outbound(down));
+    var envelope = new SignalEnvelope(from.serial(), Optional.empty(), content, "");
+    var unused = send(down.ref().node().name(), envelope, true);
+  }
+
+  @Override
   public void refuse(Pid from, Alias call, SendResult why) {
     sendRefusal(from, call.nodeName(), new Content.Refusal(Optional.of(call), why, "", false));
   }
@@ -231,6 +238,8 @@ public final class RemoteSignals implements RemoteRouter {
       case Content.Body body ->
           onMessage(from, destination(envelope), body, envelope.traceparent());
       case Content.Plain(Signal signal) -> onSignal(from, envelope, details.inbound(signal));
+      case Content.Exited(Signal.Down down) ->
+          gateway.deliverExit(from, (Signal.Down) details.inbound(down));
       case Content.Refusal refusal -> onRefusal(peer, refusal);
     }
   }

@@ -9,7 +9,7 @@ import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.history.NameHistory;
-import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineTable;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class RegistryOverview {
 
   private final RegistryService registry;
   private final GlobalNames names;
-  private final ClaimTable table;
+  private final Replica replica;
   private final LineTable lines;
   private final RegistryChanges changes;
   private final Supplier<Long> lockCount;
@@ -49,11 +49,11 @@ public final class RegistryOverview {
   public RegistryOverview(NodeParts parts, ClusterHistory history) {
     registry = parts.services().registry();
     names = parts.names();
-    table = parts.services().replica().table;
+    replica = parts.services().replica();
     lines = LineHost.of(parts.system()).table;
     changes = new RegistryChanges(registry.leases(), parts.fleet().refs()::isWorker, history);
     NameHistory.of(parts.system()).listen(changes::ownerEnded);
-    lockCount = new CachedScan<>(() -> table.count(Claim.LOCK_PREFIX), Ticker.SYSTEM, 50);
+    lockCount = new CachedScan<>(() -> replica.count(Claim.LOCK_PREFIX), Ticker.SYSTEM, 50);
   }
 
   public void install(AdminRoutes routes) {
@@ -75,10 +75,9 @@ public final class RegistryOverview {
         lockCount(),
         registry.directory().openWatches(),
         names.streamClaims(prefix).limit(ROWS_MAX).map(this::row).toList(),
-        table
-            .claims(Claim.LOCK_PREFIX)
+        Streams.stream(replica.claims(Claim.LOCK_PREFIX, ""))
             .limit(ROWS_MAX)
-            .map(it -> ListedLock.of(it, table, leases, lines))
+            .map(it -> ListedLock.of(it, replica.table, leases, lines))
             .toList(),
         new LeaseAdminRoutes(registry).rows(first, NAMES_PER_LEASE),
         changes.newestFirst());

@@ -5,6 +5,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.collection.RemoteExits;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.conflict.LockOwners;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -67,8 +68,12 @@ public final class Replica {
     return exits.contains(process);
   }
 
+  /** A lock also ends with the process for which it is held. */
   private boolean isShown(Claim claim) {
-    return !hasExited(claim.name().value(), claim.owner());
+    String name = claim.name().value();
+    return !hasExited(name, claim.owner())
+        && !(Claim.isLock(claim.name())
+            && LockOwners.ownerOf(claim).filter(it -> hasExited(name, it)).isPresent());
   }
 
   public boolean isRegistered(ProcessName name) {
