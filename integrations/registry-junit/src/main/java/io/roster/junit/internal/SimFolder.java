@@ -48,6 +48,21 @@ public final class SimFolder implements LogFolder {
     return syncs;
   }
 
+  /** A snapshot of the disk, as a backup or a cloned machine has it. */
+  public synchronized SimFolder copy() {
+    var copy = new SimFolder();
+    files.forEach(
+        (name, file) -> {
+          var twin = new Inode();
+          twin.write(0, file.cached, file.size);
+          twin.dirty.stream().forEach(twin::persist);
+          twin.durableSize = twin.size;
+          copy.files.put(name, twin);
+        });
+    copy.durableFiles.putAll(copy.files);
+    return copy;
+  }
+
   /** Ends the process: its lock and handles are gone. Unsynced changes stay in the cache. */
   public synchronized void kill() {
     process++;

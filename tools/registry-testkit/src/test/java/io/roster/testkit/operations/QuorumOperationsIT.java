@@ -1,5 +1,6 @@
 package io.roster.testkit.operations;
 
+import com.google.common.base.Stopwatch;
 import static io.roster.testkit.operations.OperatedNodes.BUSY;
 import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
@@ -130,6 +131,31 @@ class QuorumOperationsIT {
             () ->
                 assertThat(run(b, "doctor"))
                     .containsPattern("voter list +ok +the voters are \\[a, b], as"));
+  }
+
+  @Test
+  void the_last_node_of_a_restart_is_ready_only_when_the_removed_voter_may_be_stopped(
+      @TempDir Path folder) throws Exception {
+    NodeOptions first = A.withDataDirectory(folder).withQuorum("a", "b");
+    var a = nodes.launch(first);
+    NodeOptions second =
+        NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDataDirectory(folder);
+    var b = nodes.launch(second.withQuorum("a", "b"));
+    eventually().until(() -> a.view().readiness().ready() && b.view().readiness().ready());
+    b.close();
+    var removed = nodes.launch(second.withQuorum("a"));
+    eventually().until(() -> removed.view().readiness().ready());
+    a.close();
+
+    var sinceStart = Stopwatch.createStarted();
+    var last =
+        nodes.launch(
+            first.withQuorum("a").withSeeds(List.of(HostPort.of(removed.gossipAddress()))));
+    eventually().until(() -> last.view().readiness().ready());
+
+    // A node waits for at most 30 s, which a stalled machine can use up.
+    assertThat(get(last, "/members"))
+        .matches(it -> it.contains("\"list\":[\"a\"]") || sinceStart.elapsed().toSeconds() >= 30);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.roster.testkit.quorum;
 
+import java.util.function.BooleanSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -44,7 +45,7 @@ final class LeaseChecker {
   boolean isExclusive = true;
 
   /** A founding can forget an end, and its tokens rely on the clocks. Only overlaps then count. */
-  boolean mayLoseChanges;
+  BooleanSupplier isFoundedAgain = () -> false;
 
   private final SimCluster cluster;
   private final Set<String> shared = new LinkedHashSet<>();
@@ -125,7 +126,7 @@ final class LeaseChecker {
     if (!isExclusive) {
       return;
     }
-    if (before != null && !mayLoseChanges) {
+    if (before != null && !isFoundedAgain.getAsBoolean()) {
       assertThat(token).as("the token of %s for %s", holder, name).isEqualTo(before.token());
       return;
     }
@@ -135,7 +136,7 @@ final class LeaseChecker {
         .isEmpty();
     assertThat(token)
         .as("the new token of %s", name)
-        .isGreaterThan(mayLoseChanges ? 0 : lastTokens.getOrDefault(name, 0L));
+        .isGreaterThan(isFoundedAgain.getAsBoolean() ? 0 : lastTokens.getOrDefault(name, 0L));
     lastTokens.put(name, token);
     grantNanos.put(name, cluster.simulation.nowNanos());
   }
@@ -154,14 +155,14 @@ final class LeaseChecker {
   }
 
   void returned(SimHolder holder) {
-    assertThat(isExclusive && !mayLoseChanges).as("%s was renewed after its end", holder).isFalse();
+    assertThat(isExclusive && !isFoundedAgain.getAsBoolean()).as("%s was renewed after its end", holder).isFalse();
   }
 
   private void shown(SimQuorumNode node, Claim claim) {
     cluster.simulation.note(() -> node.id + " shows " + claim);
     long epoch = tenures.merge(List.of(claim.name(), claim.since()), claim.epoch(), Math::min);
     Long before = lastShown.put(List.of(node.id, claim.name().value()), epoch);
-    if (isExclusive && !mayLoseChanges && before != null) {
+    if (isExclusive && !isFoundedAgain.getAsBoolean() && before != null) {
       assertThat(epoch)
           .as("what %s shows of %s", node.id, claim.name())
           .isGreaterThanOrEqualTo(before);

@@ -1,5 +1,7 @@
 package io.roster.testkit.quorum;
 
+import static java.util.Objects.requireNonNull;
+import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedSet;
@@ -48,6 +50,12 @@ class OperatorScheduleTest {
      * Two nodes start with each other's disks, where each finds what it left there the last time.
      */
     SWAPPED_DISKS,
+    /**
+     * A machine is cloned. Gossip refuses the copy while the voter answers, as {@code
+     * VoterCopiesTest} shows. Then the voter goes down, and the copy takes its place with the disk
+     * of that time. In the end the original returns, whose disk is outdated by then.
+     */
+    CLONE,
     SPLIT,
     CRASH
   }
@@ -100,7 +108,7 @@ class OperatorScheduleTest {
             shortLived.accept(it);
           }
         };
-    checker.mayLoseChanges = true;
+    checker.isFoundedAgain = operator::hasFoundedAgain;
     cluster.every(
         300,
         () -> {
@@ -125,17 +133,20 @@ class OperatorScheduleTest {
   private static final class Operator {
     static final Duration LATE_CUT = Duration.ofSeconds(9);
 
+    private static final long CALM_NANOS = 1_500 * SimCluster.MILLI;
+
     final QuorumSim cluster;
     Set<NodeName> wish;
     private final List<SimFolder> volumes;
     private final Map<List<Integer>, SimFolder> strayFolders = new HashMap<>();
     private long calmUntilNanos;
+    private boolean hasFoundedAgain;
 
     Operator(Simulation simulation, int voters) {
       cluster = new QuorumSim(simulation, NODES, _ -> voters);
       cluster.failOnLoggedExceptions();
       wish = cluster.nodes.getFirst().voters;
-      volumes = cluster.nodes.stream().map(it -> it.disk).toList();
+      volumes = new ArrayList<>(cluster.nodes.stream().map(it -> it.disk).toList());
       await("started", this::hasReachedWish);
     }
 
@@ -148,6 +159,11 @@ class OperatorScheduleTest {
 
     private List<LogStatus> statuses() {
       return cluster.nodes.stream().map(it -> it.log.orElseThrow().part().log().status()).toList();
+    }
+
+    boolean hasFoundedAgain() {
+      hasFoundedAgain = hasFoundedAgain || statuses().stream().anyMatch(LogStatus::isFoundedAgain);
+      return hasFoundedAgain;
     }
 
     boolean hasReachedWish() {
@@ -191,6 +207,7 @@ class OperatorScheduleTest {
           List<Integer> pair = choose(random, 2);
           yield mount(pair, List.of(folderOn(pair), folderOn(pair.reversed())));
         }
+        case CLONE -> cloneMachine(one, random.nextLong(slip.forMillis()));
         case SPLIT -> separate(some);
         case CRASH -> {
           cluster.crash(one);
@@ -225,12 +242,26 @@ class OperatorScheduleTest {
       for (int i = 0; i < nodes.size(); i++) {
         cluster.restart(nodes.get(i), cluster.nodes.get(nodes.get(i)).voters, disks.get(i));
       }
-      calmUntilNanos = cluster.simulation.nowNanos() + 1_500 * SimCluster.MILLI;
+      calmUntilNanos = cluster.simulation.nowNanos() + CALM_NANOS;
       return () -> {
         nodes.forEach(cluster::crash);
         nodes.forEach(it -> cluster.restart(it, cluster.nodes.get(it).voters, volumes.get(it)));
         cluster.after(cluster.random.nextLong(LATE_CUT.toMillis()), cluster.split(sides(nodes)));
       };
+    }
+
+    private Runnable cloneMachine(int node, long refusedMillis) {
+      var spare = new AtomicReference<>(volumes.get(node).copy());
+      Runnable swap =
+          () -> {
+            if (hasOwnVolumes() && hasReachedWish() && cluster.isWhole()) {
+              spare.set(volumes.set(node, requireNonNull(spare.get())));
+              cluster.restart(node, cluster.nodes.get(node).voters, volumes.get(node));
+              calmUntilNanos = cluster.simulation.nowNanos() + CALM_NANOS;
+            }
+          };
+      cluster.after(refusedMillis, swap);
+      return swap;
     }
 
     /** Empty nodes first get the time to learn of the log. */

@@ -146,7 +146,7 @@ class LogFoundingTest {
   @Test
   void a_voter_with_an_earlier_backup_becomes_a_new_member() throws IOException {
     var voter = cluster.started().followers().getFirst();
-    var backup = copyOf(voter);
+    var backup = voter.disk.copy();
     cluster.commit(5);
 
     var restored = cluster.start(voter.name, backup);
@@ -162,7 +162,7 @@ class LogFoundingTest {
   void a_restored_voter_does_not_help_a_stale_one_to_lead() throws IOException {
     var leader = cluster.started().leader();
     var voter = cluster.followers().getFirst();
-    var backup = copyOf(voter);
+    var backup = voter.disk.copy();
     cluster.separate(cluster.followers().getLast());
     cluster.commit(5);
     cluster.runMillis(500);
@@ -182,7 +182,7 @@ class LogFoundingTest {
   void voters_that_are_all_restored_beside_a_running_node_found_again() throws IOException {
     var backups = new TreeMap<NodeName, SimFolder>();
     for (var voter : cluster.started().voters()) {
-      backups.put(voter.name, copyOf(voter));
+      backups.put(voter.name, voter.disk.copy());
     }
     cluster.commit(5);
     cluster.runMillis(500);
@@ -398,14 +398,6 @@ class LogFoundingTest {
     cluster.recover();
 
     assertThat(cluster.foundings).containsExactly(false, true);
-  }
-
-  private static SimFolder copyOf(SimLogNode voter) throws IOException {
-    try (var file = voter.disk.open("log")) {
-      byte[] bytes = new byte[(int) file.size()];
-      file.read(0, bytes, bytes.length);
-      return folderWith(bytes);
-    }
   }
 
   private static SimFolder folderWith(byte[] log) throws IOException {

@@ -35,7 +35,9 @@ public record SeenFile(LogFolder folder, String cluster) {
   /** Replaces the record atomically and durably. */
   public void write(ByteString record) throws IOException {
     byte[] bytes = withChecksum(record).toByteArray();
-    folder.create();
+    if (!folder.exists(NAME)) {
+      folder.create();
+    }
     folder.delete(NEXT);
     try (var file = folder.open(NEXT)) {
       file.write(0, bytes, bytes.length);

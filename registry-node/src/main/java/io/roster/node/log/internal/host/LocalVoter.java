@@ -115,8 +115,9 @@ final class LocalVoter {
       var voter = new LogVoter(context, known, sender, announcer::accept);
       running = Optional.of(voter);
       voter.holdTime(holdsTime);
-      offer(0, this::tick);
-      offer(0, it -> it.giveWay(isSick));
+      // Not through the inbox, which drops inputs when it is full.
+      context.scheduler().execute(() -> tick(voter));
+      context.scheduler().execute(() -> voter.giveWay(isSick));
       reportWhileBusy(voter);
     }
   }
