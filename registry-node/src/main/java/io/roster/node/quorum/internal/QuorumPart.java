@@ -155,9 +155,9 @@ public final class QuorumPart {
     }
     if (!before.disagreeing().containsAll(now.disagreeing())) {
       LOG.warn(
-          "{}: nodes {} do not have the voters {} in --quorum. Start all nodes with the same list."
-              + " Until then the voters do not change, and a node without the option can give a"
-              + " name two owners",
+          "{}: nodes {} do not have the voters {} in --quorum. The voters change only when all nodes"
+              + " have the same list. If a node lacks the option altogether, it can give a name two"
+              + " owners",
           system.node(),
           now.disagreeing(),
           tenure.voters());

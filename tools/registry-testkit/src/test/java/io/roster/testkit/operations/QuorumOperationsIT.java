@@ -1,6 +1,5 @@
 package io.roster.testkit.operations;
 
-import com.google.common.base.Stopwatch;
 import static io.roster.testkit.operations.OperatedNodes.BUSY;
 import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
@@ -12,6 +11,7 @@ import static io.roster.testkit.operations.OperatedNodes.sqlite;
 import static io.roster.testkit.operations.OperatedNodes.use;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;

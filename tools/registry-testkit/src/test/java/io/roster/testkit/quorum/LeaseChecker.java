@@ -1,6 +1,5 @@
 package io.roster.testkit.quorum;
 
-import java.util.function.BooleanSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +155,9 @@ final class LeaseChecker {
   }
 
   void returned(SimHolder holder) {
-    assertThat(isExclusive && !isFoundedAgain.getAsBoolean()).as("%s was renewed after its end", holder).isFalse();
+    assertThat(isExclusive && !isFoundedAgain.getAsBoolean())
+        .as("%s was renewed after its end", holder)
+        .isFalse();
   }
 
   private void shown(SimQuorumNode node, Claim claim) {

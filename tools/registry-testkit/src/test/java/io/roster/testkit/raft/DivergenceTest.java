@@ -80,6 +80,7 @@ class DivergenceTest {
     cluster.await("replaced", () -> cluster.outsider().view.restores == 2);
 
     assertThat(cluster.outsider().view.items).hasSameSizeAs(seen);
+    cluster.runMillis(100); // for the news of its stop
     assertStoppedAlone(cluster, wrong);
     assertCorrectViews(cluster);
   }
@@ -119,6 +120,7 @@ class DivergenceTest {
                     && it.is(Status.class)
                     && !it.from().status.digests().isEmpty());
     cluster.await("a digest", () -> !wrong.status.digests().isEmpty());
+    cluster.runMillis(10); // until it has arrived
     hear.run();
     cluster.await("stopped", () -> wrong.status.hasDiverged());
 

@@ -318,7 +318,7 @@ class LogFoundingTest {
 
     old.forEach(cluster::restart);
     cluster.await("a leader", () -> cluster.node("b").sees().leader().isPresent());
-    assertThat(cluster.node("b").sees().doubt().orElseThrow()).contains("without [a]");
+    assertThat(cluster.node("b").sees().doubt().orElseThrow()).contains("of [a]");
 
     var resume = cluster.stall(it -> it.is(Invite.class));
     cluster.network.heal();
@@ -332,6 +332,22 @@ class LogFoundingTest {
     cluster.network.heal();
     cluster.recover();
     assertThat(cluster.node("b").view.items).containsSequence(confirmed);
+  }
+
+  @Test
+  void an_empty_voter_does_not_vouch_for_an_old_log() {
+    var old = List.of(cluster.started().node("b"), cluster.node("c"));
+    old.forEach(cluster::wipe);
+    cluster.recover();
+    cluster.kill(cluster.outsider());
+
+    cluster.wipe(cluster.node("a"));
+    old.forEach(cluster::restart);
+    cluster.recover();
+
+    for (String voter : List.of("a", "b", "c")) {
+      assertThat(cluster.node(voter).sees().doubt().orElseThrow()).contains("of [a]");
+    }
   }
 
   @Test

@@ -66,6 +66,47 @@ class VoterListTest {
   }
 
   @Test
+  void an_empty_voter_that_has_founded_alone_yields_for_good_when_it_meets_the_others() {
+    var log = cluster.started().node("b").status.lineage();
+    cluster.separate(cluster.node("a"));
+    cluster.named = names("a");
+    var alone = cluster.wipe(cluster.node("a"));
+    cluster.await("a second log", () -> alone.sees().leader().isPresent());
+
+    cluster.network.heal();
+    cluster.runMillis(2000);
+    assertThat(alone.sees().change().list()).isEqualTo(names("abc"));
+    assertThat(alone.sees().troubles()).contains("its log is not that of [b, c]");
+    assertThat(cluster.node("b").status.lineage()).isEqualTo(log);
+
+    cluster.separate(alone);
+    cluster.runMillis(5000);
+    assertThat(alone.sees().leader()).isEmpty();
+    assertThat(alone.leads()).isFalse();
+  }
+
+  @Test
+  void the_log_of_a_lone_voter_that_new_voters_have_displaced_can_be_chosen() {
+    var sim = RaftSim.of(1).started();
+    sim.commit(3);
+    var confirmed = sim.outsider().view.items.stream().skip(1).toList();
+    sim.named = names("abc");
+    var added = List.of(sim.start("b"), sim.start("c"));
+    sim.separate(sim.node("a"), sim.outsider());
+    sim.confirm(added.getFirst().write());
+    sim.network.heal();
+    sim.runMillis(2000);
+    assertThat(sim.outsider().sees().change().list()).isEqualTo(names("abc"));
+
+    added.forEach(sim::kill);
+    added.forEach(sim::wipe);
+    sim.recover();
+
+    assertThat(sim.foundings).containsExactly(false, false, true);
+    assertThat(sim.outsider().view.items).containsSequence(confirmed);
+  }
+
+  @Test
   void new_voters_that_have_seen_the_log_wait_for_its_only_voter() {
     var sim = RaftSim.of(1).started();
     sim.named = names("abc");

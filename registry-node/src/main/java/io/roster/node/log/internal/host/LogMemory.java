@@ -28,7 +28,7 @@ final class LogMemory {
     this.context = context;
     file = context.folder().map(it -> new SeenFile(it, context.cluster()));
     stored = file.flatMap(this::read).orElse(Seen.NONE);
-    known = new KnownLog(context.wish(), stored);
+    known = new KnownLog(context.self().name(), context.wish(), stored);
   }
 
   private Optional<Seen> read(SeenFile from) {

@@ -47,7 +47,7 @@ public record FoundingPlan(
     Lineage log = newest.lineage();
     boolean canContinue =
         newest.latest().isMajority(present::has)
-            && !seen.replaces(log)
+            && log.includes(seen)
             && founders.stream().noneMatch(it -> it.hasRetired(log));
     if (canContinue || !present.disks().stream().allMatch(it -> log.includes(it.lineage()))) {
       return Optional.empty();

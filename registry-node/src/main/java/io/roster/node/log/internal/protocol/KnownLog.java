@@ -17,7 +17,9 @@ import java.util.Set;
 public final class KnownLog {
   public final List<NodeName> wish;
 
-  /** The logs of the wished voters that are linked. */
+  private final NodeName self;
+
+  /** The logs of the linked voters, also of those that are not wished. */
   private final Map<NodeName, Lineage> copies = new HashMap<>();
 
   private volatile Seen seen;
@@ -25,7 +27,8 @@ public final class KnownLog {
   private volatile Set<NodeName> dissenters = Set.of();
   private Runnable onChange = () -> {};
 
-  public KnownLog(List<NodeName> wish, Seen remembered) {
+  public KnownLog(NodeName self, List<NodeName> wish, Seen remembered) {
+    this.self = self;
     this.wish = wish;
     seen = remembered;
     voters = votersOf(remembered);
@@ -64,18 +67,28 @@ public final class KnownLog {
     listener.run();
   }
 
-  /** A foreign log counts only when most wished voters have it. */
+  /** This node's own copy never brings back a log that it has given up. */
   public synchronized void heard(NodeName voter, Status status) {
     Seen stored = status.seen();
-    if (wish.contains(voter)) {
-      copies.put(voter, stored.lineage());
-    }
+    copies.put(voter, stored.lineage());
     if (stored.lineage().isForeignTo(seen.lineage())
-        && 2 * Collections.frequency(copies.values(), stored.lineage()) > wish.size()) {
+        && !voter.equals(self)
+        && prevails(stored.lineage())) {
       set(stored);
     } else {
       heard(stored);
     }
+  }
+
+  /**
+   * A foreign log counts when most wished voters have it, or more voters than the known log has in
+   * all. So a voter that has founded a log alone yields to the others, whatever it wishes.
+   */
+  private boolean prevails(Lineage foreign) {
+    int holders = Collections.frequency(copies.values(), foreign);
+    long wished = wish.stream().map(copies::get).filter(foreign::equals).count();
+    return holders > Collections.frequency(copies.values(), seen.lineage())
+        && (2 * wished > wish.size() || holders > voters.size());
   }
 
   public synchronized void heard(Seen other) {

@@ -109,7 +109,7 @@ public final class PresentVoters {
     var dissenters = new TreeSet<>(known.dissenters());
     dissenters.addAll(Maps.filterValues(statuses, it -> !it.voters().equals(wish)).keySet());
     if (!dissenters.isEmpty()) {
-      return Optional.of(dissenters + " to have the same --quorum as this node");
+      return Optional.of(dissenters + ", whose --quorum differs from this node's");
     }
     if (list.equals(wish)) {
       return Optional.empty();

@@ -2,9 +2,12 @@ package io.roster.node.log.internal.protocol;
 
 import io.roster.core.identity.NodeName;
 import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.message.VoterDisk;
+import io.roster.node.log.internal.message.VoterId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a voter's log may have been replaced while its disk was away: limit D of {@code
@@ -14,6 +17,7 @@ import java.util.Optional;
 public final class RestartDoubt {
   private final Duration wait;
   private List<NodeName> unheard = List.of();
+  private @Nullable VoterDisk atStart;
   private boolean isOver;
   private long ledNanos = Long.MAX_VALUE;
 
@@ -30,12 +34,24 @@ public final class RestartDoubt {
     if (own.leader().isPresent()) {
       ledNanos = Math.min(ledNanos, nowNanos);
     }
-    unheard = present.known.voters().stream().filter(it -> present.of(it).isEmpty()).toList();
+    if (atStart == null) {
+      atStart = own.disk().orElseThrow();
+    }
+    unheard = unheard(atStart, present);
     boolean hasWitness =
         !own.lineage().isEmpty()
             && present.all().stream()
                 .anyMatch(it -> !it.hasDoubt() && it.lineage().equals(own.lineage()));
     isOver = hasFounded || unheard.isEmpty() || hasWitness || ledNanos <= nowNanos - wait.toNanos();
+  }
+
+  /** A voter with a new disk knows no successor, even if there was one. */
+  private static List<NodeName> unheard(VoterDisk own, PresentVoters present) {
+    if (own.lineage().isEmpty()) {
+      return List.of(own.id().name());
+    }
+    var heard = own.committed().all().stream().filter(present::has).map(VoterId::name).toList();
+    return present.known.voters().stream().filter(it -> !heard.contains(it)).toList();
   }
 
   public boolean isOpen() {
@@ -48,7 +64,7 @@ public final class RestartDoubt {
       return Optional.empty();
     }
     return Optional.of(
-        "the voters have restarted without %s, which may know a newer log. They grant nothing until all voters run, or for %d s"
+        "the voters have restarted without the logs of %s, which may be newer. They grant nothing until all voters run with their logs, or for %d s"
             .formatted(unheard, Math.ceilDiv(wait.toMillis(), 1000)));
   }
 }

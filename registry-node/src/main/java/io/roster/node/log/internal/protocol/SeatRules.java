@@ -99,23 +99,23 @@ public record SeatRules(VoterDisk own, PresentVoters present, VoterChange change
                         && own.hasRetired(it.lineage()));
   }
 
-  /** The voters with a foreign log, unless most of the named voters have this one. */
-  public List<VoterDisk> rivals(int named) {
+  /** The voters with a foreign log, unless most voters of the list have this one. */
+  public List<VoterDisk> rivals() {
     return present.disks().stream()
         .filter(
             it ->
                 it.lineage().isForeignTo(own.lineage())
-                    && 2 * holders(own.lineage()).count() <= named)
+                    && 2 * holders(own.lineage()).count() <= change.list().size())
         .toList();
   }
 
   /** Whether a copy in memory yields to a foreign log. Of two rivals, only one does. */
-  public boolean mustForget(int named) {
+  public boolean mustForget() {
     var byHolders =
         Comparator.comparingLong((Lineage it) -> holders(it).count())
             .thenComparingLong(Lineage::log);
     return !own.isDurable()
-        && rivals(named).stream()
+        && rivals().stream()
             .anyMatch(it -> it.isDurable() || byHolders.compare(it.lineage(), own.lineage()) > 0);
   }
 

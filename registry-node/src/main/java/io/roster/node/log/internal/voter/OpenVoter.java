@@ -55,7 +55,7 @@ final class OpenVoter {
 
   void review(VoterDistances distances, boolean givesWay, boolean holdsTime) {
     SeatRules rules = rules();
-    if (founder.isFree() && rules.mustForget(context.wish().size())) {
+    if (founder.isFree() && rules.mustForget()) {
       renewId("its log in memory is not that of the other voters");
       store.adopt(LogSnapshot.NONE, 0);
     } else if (founder.isFree() && rules.needsNewId()) {
@@ -76,7 +76,7 @@ final class OpenVoter {
         founder.isFree()
             && disk.isSeatedIn(disk.lineage())
             && !disk.hasRetired(disk.lineage())
-            && !present.known.seen().lineage().replaces(disk.lineage());
+            && disk.lineage().includes(present.known.seen().lineage());
     if (raft.isPresent() && !(mayRun && raft.get().isCurrent())) {
       raft.get().stop();
       raft = Optional.empty();
@@ -118,7 +118,7 @@ final class OpenVoter {
   }
 
   Status status(String diskTrouble, boolean givesWay, Optional<String> doubt) {
-    var rivals = rules().rivals(context.wish().size()).stream().map(it -> it.id().name()).toList();
+    var rivals = rules().rivals().stream().map(it -> it.id().name()).toList();
     String trouble =
         rivals.isEmpty() || context.folder().isEmpty()
             ? diskTrouble
