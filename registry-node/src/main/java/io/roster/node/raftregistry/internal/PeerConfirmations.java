@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.log.internal.LogOutcome;
-import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.NamesMessage.ConfirmNode;
@@ -148,8 +148,8 @@ final class PeerConfirmations {
       show(node);
       return;
     }
-    long number = Objects.requireNonNull(parts.data().row(any.get())).number();
-    var claim = new Registered(any.get(), new RegistrationId(node, number));
+    Claim held = Objects.requireNonNull(parts.data().row(any.get())).winner().orElseThrow();
+    var claim = new Registered(held.name(), held.id());
     send(node, new ConfirmNode(Objects.requireNonNull(questions.get(node)), claim));
     if (!isRepeatDue) {
       isRepeatDue = true;

@@ -112,8 +112,11 @@ public final class RegistryState implements LogState {
 
   /** How long a lease of a log that these voters do not have may last, with a margin. */
   public static Duration waitForForgottenLeases(Optional<Duration> longestLease) {
-    Duration longest = Comparators.max(longestLease.orElse(Duration.ZERO), DEFAULT_LEASE);
-    return longest.dividedBy(10).multipliedBy(11);
+    return withMargin(Comparators.max(longestLease.orElse(Duration.ZERO), DEFAULT_LEASE));
+  }
+
+  private static Duration withMargin(Duration timeToLive) {
+    return timeToLive.dividedBy(10).multipliedBy(11);
   }
 
   /** Lost entries may have granted any name, and renewed any lease. */
@@ -125,16 +128,17 @@ public final class RegistryState implements LogState {
       awaitsHolders = true;
       data.tenures().forEach(it -> emit(new TenureEnded(it.node())));
     }
-    long longest = Math.max(longestLease.toNanos(), isAgain ? DEFAULT_LEASE.toNanos() : 0);
+    Duration wait =
+        isAgain ? waitForForgottenLeases(Optional.of(longestLease)) : withMargin(longestLease);
     for (LiveLease lease : data.leases().toList()) {
-      longest = Math.max(longest, lease.ttlNanos());
+      wait = Comparators.max(wait, withMargin(Duration.ofNanos(lease.ttlNanos())));
       clocks.extend(lease.key(), nowNanos + lease.ttlNanos());
       if (isAgain && longestLease.isPositive()) {
         // That option also protects the holders that do not check the kept token.
         end(lease.key(), EndCause.LOST, "the voters may have lost its last changes");
       }
     }
-    grantsFromNanos = Math.max(grantsFromNanos, nowNanos + longest / 10 * 11);
+    grantsFromNanos = Math.max(grantsFromNanos, nowNanos + wait.toNanos());
   }
 
   @Override
