@@ -204,6 +204,7 @@ final class NamesPart {
           watches.changedClaim(before.get(), now.orElseThrow(), it -> isLeased(name, it.owner()));
         }
       }
+      case NamesEffect.KeepExit() -> history.keepExit();
       case NamesEffect.Wanted(var name) -> exits.hurry(name);
       case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);
       case NamesEffect.Ended(var claim, var cause, var detail) ->

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.signal.ExitReason;
@@ -18,9 +19,11 @@ import io.roster.node.names.internal.history.HistoryReport;
 import io.roster.node.names.internal.history.HistoryReport.Owner;
 import io.roster.node.names.internal.history.NameHistory;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 
 /** The reasons that the nodes remember together, with and without voters. */
@@ -97,6 +100,21 @@ class NameHistoryTest {
           "c its node became unreachable");
       List<Owner> owners = owners(cluster.nodes(), "one");
       assertThat(owners.get(3).fromMs()).isEqualTo(owners.get(2).untilMs());
+    }
+  }
+
+  @ModeTest
+  void the_last_of_many_names_of_a_process_has_the_reason_of_its_exit(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      Pid owner = idle(a);
+      var claims = new HashMap<ProcessName, Pid>();
+      IntStream.rangeClosed(1_000, 2_500).forEach(i -> claims.put(new ProcessName("n" + i), owner));
+      var _ = a.names().registerAll(claims);
+
+      a.system().exit(owner, new ExitReason.Crashed("no paper"));
+
+      expect(cluster.nodes(), "n2500", "a exited with Crashed: no paper");
     }
   }
 

@@ -26,6 +26,9 @@ public sealed interface NamesEffect {
   /** Tells the history why the log has freed a name. */
   record Ended(Claim claim, OwnerEnd cause, String detail) implements NamesEffect {}
 
+  /** Tells the history that some names of the process that is exiting will be published later. */
+  record KeepExit() implements NamesEffect {}
+
   /** A request waits for this name, so the exit of its local owner must not stay in a backlog. */
   record Wanted(ProcessName name) implements NamesEffect {}
 

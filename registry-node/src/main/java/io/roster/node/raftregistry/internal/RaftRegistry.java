@@ -300,11 +300,7 @@ public final class RaftRegistry implements NameEngine {
 
     @Override
     public void nameChanged(ProcessName name, @Nullable Packed before, @Nullable Packed now) {
-      shown.changed(name, before, now);
-      if (before != null
-          && (now == null || now.since() != before.since() || now.token() != before.token())) {
-        shown.explainEnd(before, latest);
-      }
+      shown.changed(name, before, now, latest);
       if (now != null) {
         var _ = tenures.endIfLate(now.owner()); // the process of a lease
       }

@@ -29,6 +29,7 @@ final class ShownNames {
 
   private final EngineParts parts;
   private final ClaimTable table;
+  private final PacedReports reports;
   private final Set<NodeId> hiddenNodes = new HashSet<>();
   private final Set<Pid> hiddenLeases = new HashSet<>();
 
@@ -40,18 +41,49 @@ final class ShownNames {
   ShownNames(EngineParts parts) {
     this.parts = parts;
     table = parts.replica().table;
+    reports = new PacedReports(parts.thread(), PacedReports.WAITING_MAX);
   }
 
-  void changed(ProcessName name, @Nullable Packed before, @Nullable Packed now) {
-    Optional<Claim> former = shown(before);
-    Optional<Claim> next = shown(now);
-    if (!former.equals(next)) {
-      parts.effects().accept(new NamesEffect.Publish(name, former, next));
+  /** {@code cause} is null for a snapshot. */
+  void changed(
+      ProcessName name,
+      @Nullable Packed before,
+      @Nullable Packed now,
+      @Nullable RegistryChange cause) {
+    if (before == null
+        || (now != null && now.since() == before.since() && now.token() == before.token())) {
+      publish(name, shown(before), shown(now));
+      return;
+    }
+    boolean wasShown = !isHidden(before);
+    boolean hasLostTenure = wasShown && parts.data().tenure(before.rest().node()).isEmpty();
+    Runnable report =
+        () -> {
+          publish(name, wasShown ? before.winner() : Optional.empty(), shown(now));
+          explainEnd(before, cause, hasLostTenure);
+        };
+    if (wasShown && endsOwners(cause)) {
+      reports.add(name, report);
+    } else {
+      report.run();
     }
   }
 
-  /** Reports what only the log knows. {@code cause} is null for a snapshot. */
-  void explainEnd(Packed row, @Nullable RegistryChange cause) {
+  private static boolean endsOwners(@Nullable RegistryChange change) {
+    return change instanceof RegistryChange.TenureEnded
+        || change instanceof RegistryChange.OwnerExited
+        || change instanceof RegistryChange.LeaseEnded;
+  }
+
+  private void publish(ProcessName name, Optional<Claim> before, Optional<Claim> now) {
+    if (!before.equals(now)) {
+      reports.hurry(name);
+      parts.effects().accept(new NamesEffect.Publish(name, before, now));
+    }
+  }
+
+  /** Reports what only the log knows. */
+  private void explainEnd(Packed row, @Nullable RegistryChange cause, boolean hasLostTenure) {
     if (row.token() != 0) {
       Claim grant = row.winner().orElseThrow().withEpoch(row.token());
       switch (cause) {
@@ -60,10 +92,9 @@ final class ShownNames {
             report(grant, OwnerEnd.RELEASED, "");
         case null, default -> report(grant, OwnerEnd.UNKNOWN, ""); // for its token
       }
-    } else if (parts.data().tenure(row.rest().node()).isEmpty()) {
+    } else if (hasLostTenure) {
       boolean isOwn = row.rest().node().equals(parts.self());
-      shown(row)
-          .ifPresent(it -> report(it, isOwn ? OwnerEnd.QUORUM_LOST : OwnerEnd.UNREACHABLE, ""));
+      report(row.winner().orElseThrow(), isOwn ? OwnerEnd.QUORUM_LOST : OwnerEnd.UNREACHABLE, "");
     }
   }
 
@@ -84,8 +115,18 @@ final class ShownNames {
   void hide(Pid process) {
     if (!exited.containsKey(process)) {
       table.hide(process);
-      parts.data().namesOf(process).ifPresent(it -> it.stream().forEach(this::publishGone));
+      parts.data().namesOf(process).ifPresent(this::publishExit);
       exited.put(process, exitCount++);
+    }
+  }
+
+  /** The history knows the reason only during this task, unless it keeps the exit. */
+  private void publishExit(NameSet names) {
+    if (names.size() > PacedReports.PER_STEP) {
+      parts.effects().accept(new NamesEffect.KeepExit());
+      names.stream().forEach(this::publishGone);
+    } else {
+      names.stream().forEach(it -> publish(it, shown(parts.data().row(it)), Optional.empty()));
     }
   }
 
@@ -142,7 +183,7 @@ final class ShownNames {
   void show(NodeId node) {
     if (hiddenNodes.remove(node)) {
       table.unhide(node);
-      namesOn(node).forEach(this::publish);
+      namesOn(node).forEach(this::publishShown);
     }
   }
 
@@ -163,7 +204,7 @@ final class ShownNames {
         .leases()
         .filter(it -> hidden.contains(it.pid()))
         .flatMap(it -> it.names().stream())
-        .forEach(this::publish);
+        .forEach(this::publishShown);
   }
 
   /** Call it after the log has changed a tenure. */
@@ -180,11 +221,15 @@ final class ShownNames {
         .flatMap(NameSet::stream);
   }
 
-  private void publish(ProcessName name) {
-    changed(name, null, parts.data().row(name));
+  private void publishShown(ProcessName name) {
+    publish(name, Optional.empty(), shown(parts.data().row(name)));
   }
 
+  /** Call it just before the name is hidden. */
   private void publishGone(ProcessName name) {
-    changed(name, parts.data().row(name), null);
+    Packed row = parts.data().row(name);
+    if (row != null && !isHidden(row)) {
+      reports.add(name, () -> publish(name, row.winner(), Optional.empty()));
+    }
   }
 }

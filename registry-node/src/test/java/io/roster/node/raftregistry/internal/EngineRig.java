@@ -21,6 +21,7 @@ import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
+import io.roster.node.raftregistry.internal.format.RegistryChange;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.BeginTenure;
 import io.roster.node.raftregistry.internal.format.RegistryFormat;
@@ -58,6 +59,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
   final ShownNames shown;
   private final Agenda agenda = new Agenda(0);
   private final RegistryState state = new RegistryState(Optional.empty());
+  private @Nullable RegistryChange latest;
 
   EngineRig(ProcessSystem system) {
     parts =
@@ -89,7 +91,10 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
         state.apply(
             proposer,
             RegistryFormat.COMMANDS.encode(command),
-            it -> parts.data().apply(RegistryFormat.CHANGES.decodeLogged(it)));
+            it -> {
+              latest = RegistryFormat.CHANGES.decodeLogged(it);
+              parts.data().apply(latest);
+            });
     tenures.review();
     shown.review();
     return reply;
@@ -121,7 +126,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
   @Override
   public void nameChanged(
       ProcessName name, ClaimRow.@Nullable Packed before, ClaimRow.@Nullable Packed now) {
-    shown.changed(name, before, now);
+    shown.changed(name, before, now, latest);
     names.contests.ownerChanged(name);
   }
 

@@ -163,6 +163,7 @@ final class SimNameNode {
       case NamesEffect.Unregistered _,
           NamesEffect.Displaced _,
           NamesEffect.Ended _,
+          NamesEffect.KeepExit _,
           NamesEffect.Wanted _,
           NamesEffect.ToTenure _,
           NamesEffect.EndOwners _ -> {}

@@ -42,6 +42,7 @@ public final class NameHistory {
   private static final Logger LOG = Loggers.of(NameHistory.class);
   private static final int LOSSES_LOGGED = 20;
   private static final int STATES_MAX = 20;
+  private static final int KEPT_EXITS_MAX = 1_000;
   private static final int RECALLED_BYTES_MAX = 1 << 20;
 
   public final LeaseOwners leases = new LeaseOwners();
@@ -64,6 +65,7 @@ public final class NameHistory {
 
   // Confined to the names thread.
   private final LogLimit lossLog;
+  private final RecentMap<Pid, ExitReason> keptExits = new RecentMap<>(KEPT_EXITS_MAX, (_, _) -> 1);
   private long losses;
   private @Nullable Exit exit;
 
@@ -108,6 +110,13 @@ public final class NameHistory {
     }
   }
 
+  /** Keeps the reason of the present exit, if any, for the changes that are reported later. */
+  public void keepExit() {
+    if (exit != null) {
+      keptExits.put(exit.pid, exit.reason);
+    }
+  }
+
   /** Lookups show {@code now} instead of {@code before}. */
   public void changed(Claim before, Optional<Claim> now) {
     if (now.isEmpty() || !continues(before, now.get())) {
@@ -131,9 +140,11 @@ public final class NameHistory {
       return note(before, guess(owner.node()), "");
     } else if (leases.find(owner) != null) {
       return note(before, OwnerEnd.UNKNOWN, ""); // a lease can outlive its process
-    } else if (exit != null && exit.pid.equals(owner)) {
+    }
+    ExitReason reason = exit != null && exit.pid.equals(owner) ? exit.reason : keptExits.get(owner);
+    if (reason != null) {
       // A process that traps the signal of its node exits with a reason of its own.
-      return explainExit(before, condition.obstacle().orElse(exit.reason));
+      return explainExit(before, condition.obstacle().orElse(reason));
     }
     return note(before, now.isEmpty() ? OwnerEnd.RELEASED : OwnerEnd.UNKNOWN, "");
   }

@@ -166,7 +166,8 @@ public final class RegistryData {
           set(it.name(), null);
       case NameSetTo it -> put(it);
       case NameFreed(ProcessName name) -> set(name, null);
-      case OwnerExited(Pid pid) -> namesOf(pid).ifPresent(this::freeAll);
+      case OwnerExited(Pid pid) ->
+          tenure(pid.node()).map(it -> it.owners.remove(pid)).ifPresent(this::freeAll);
       case LeaseOpened it ->
           put(
               new LiveLease(
@@ -244,8 +245,9 @@ public final class RegistryData {
             it.token()));
   }
 
+  /** The owner is already gone, so no index changes. */
   private void freeAll(NameSet names) {
-    names.stream().forEach(name -> set(name, null));
+    names.stream().forEach(name -> replace(name, row(name), null));
   }
 
   private void set(ProcessName name, @Nullable Packed row) {
@@ -261,6 +263,10 @@ public final class RegistryData {
     if (row != null) {
       indexOf(row).orElseGet(() -> addOwner(row.owner())).add(name);
     }
+    replace(name, before, row);
+  }
+
+  private void replace(ProcessName name, @Nullable Packed before, @Nullable Packed row) {
     if (!Objects.equals(before, row)) {
       table.set(name.value(), before, row);
       observer.nameChanged(name, before, row);
