@@ -148,6 +148,7 @@ class OperatorScheduleTest {
       wish = cluster.nodes.getFirst().voters;
       volumes = new ArrayList<>(cluster.nodes.stream().map(it -> it.disk).toList());
       await("started", this::hasReachedWish);
+      cluster.every(500, this::hasFoundedAgain);
     }
 
     void await(String goal, BooleanSupplier isReached) {
@@ -161,6 +162,7 @@ class OperatorScheduleTest {
       return cluster.nodes.stream().map(it -> it.log.orElseThrow().part().log().status()).toList();
     }
 
+    /** Remembers it, because the nodes that know of a founding can go away. */
     boolean hasFoundedAgain() {
       hasFoundedAgain = hasFoundedAgain || statuses().stream().anyMatch(LogStatus::isFoundedAgain);
       return hasFoundedAgain;
