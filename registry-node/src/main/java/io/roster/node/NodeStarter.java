@@ -89,7 +89,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     transport.onLinks(Transport.LinkListener.of(arbiter::linked, _ -> {}));
     arbiter.looking(database::isPresent);
     if (database.isEmpty()
-        && !hasSeeds()
+        && !GossipSetup.hasSeeds(options)
         && options.gossipPort() == 0
         && options.dataDirectory().isEmpty()) {
       arbiter.foundAtOnce();
@@ -192,11 +192,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
           arbiter.refuseOldMembers();
           oldNodes.require(ClusterFeature.SHARDED_MEMORY_STORE.since());
         };
-    return new Upgrade.Setup(arbiter.records(), gossip, refuseOldNodes, hasSeeds());
-  }
-
-  private boolean hasSeeds() {
-    return !options.seeds().isEmpty() || !options.srvNames().isEmpty();
+    return new Upgrade.Setup(
+        arbiter.records(), gossip, refuseOldNodes, GossipSetup.hasSeeds(options));
   }
 
   private Executor storeThread(String name) {

@@ -26,6 +26,7 @@ import io.roster.node.admin.picture.LoadSampler;
 import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.GossipSetup;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import java.net.BindException;
@@ -67,10 +68,9 @@ public final class Admin implements AutoCloseable {
     addressFile = new AddressFile(options);
     expiry =
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
-    boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
     scans = new NodeScans(parts);
     part = Part.start(parts.system(), "admin");
-    var checks = new NodeReadiness(parts, hasSeeds);
+    var checks = new NodeReadiness(parts, GossipSetup.hasSeeds(options));
     picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
     view = new LiveView(parts, checks, expiry, picture);
     metrics = new NodeMetrics(parts.services().meters(), options.name().value());

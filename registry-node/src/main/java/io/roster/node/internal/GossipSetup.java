@@ -155,11 +155,15 @@ public final class GossipSetup implements AutoCloseable {
             .withVoters(name -> options.quorumVoters().contains(name) || list.get().contains(name))
             .onSuperseded(onReplaced);
     var gossip = GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
-    if (!options.seeds().isEmpty() || !options.srvNames().isEmpty()) {
+    if (hasSeeds(options)) {
       new SeedWarning(part, seeds::find, () -> !isClosed && gossip.members().size() < 2, LOG::warn)
           .start();
     }
     return gossip;
+  }
+
+  public static boolean hasSeeds(NodeOptions options) {
+    return !options.seeds().isEmpty() || !options.srvNames().isEmpty();
   }
 
   /**

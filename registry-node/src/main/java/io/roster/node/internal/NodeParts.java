@@ -64,7 +64,7 @@ public record NodeParts(
   }
 
   public Optional<LogVersion> logVersion() {
-    return Handover.of(system).logVersion();
+    return services.handover().logVersion();
   }
 
   public static Optional<LogHealth> logOf(ProcessSystem system) {

@@ -78,10 +78,9 @@ public record NodeServices(
     var context =
         new NamesContext(system, transport, ports.beforeMonitors(), options.names().resolver());
     var tableEngine = new TableEngine(context, ports.names());
-    boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
-    var handover =
-        new Handover(
-            context, tableEngine, options, ports.logFolder(), awaitsLinks(ports, hasSeeds));
+    boolean hasSeeds = GossipSetup.hasSeeds(options);
+    var setup = new Handover.Setup(options, ports.logFolder(), awaitsLinks(ports, hasSeeds));
+    var handover = new Handover(context, tableEngine, setup);
     var names =
         stops.push("names", GlobalNames.start(context, tableEngine, handover, options.names()));
     handover.onLog(version -> version.raiseIfNew(ports.membership()::members));

@@ -81,7 +81,7 @@ final class NamesPart {
     context.table.followWaiters(lines.table::hasLine);
     context.table.followLocks(LockOwners.of(system), options.loserGrace());
     history = new NameHistory(system, replica, context.membership);
-    peers = new PeerMessages(context, this::isGone);
+    peers = new PeerMessages(context);
     exits = new OwnerExits(context, table, engine, history);
     requests = new RequestRouter(context, engine, peers, exits, options);
     conflicts = new NameConflicts(context, history, options.loserGrace());
@@ -135,10 +135,6 @@ final class NamesPart {
 
   long nowNanos() {
     return part.nowNanos();
-  }
-
-  private boolean isGone(NodeId node) {
-    return search.isGone(node);
   }
 
   private void queue(NamesInput.Common input) {
@@ -292,11 +288,6 @@ final class NamesPart {
               flush();
             }
           });
-    }
-
-    @Override
-    public void afterInputs(Runnable task) {
-      part.execute(task);
     }
 
     @Override

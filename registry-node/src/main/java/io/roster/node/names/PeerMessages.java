@@ -6,6 +6,7 @@ import static io.roster.net.wire.ClusterFeature.VOTERS_LOG;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.membership.Membership;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -17,11 +18,11 @@ import io.roster.node.common.internal.SharedWrites;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.wire.VoterFrame;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /** Sends and decodes the messages of the names protocol. Thread-safe. */
@@ -31,10 +32,10 @@ final class PeerMessages {
   private final Transport transport;
   private final SharedWrites writes;
   private final NameBudget budget;
-  private final Predicate<NodeId> isGone;
+  private final Membership membership;
 
-  PeerMessages(NamesContext context, Predicate<NodeId> isGone) {
-    this.isGone = isGone;
+  PeerMessages(NamesContext context) {
+    membership = context.membership;
     transport = context.transport;
     writes = context.writes;
     budget = NameBudget.of(context.system);
@@ -74,7 +75,7 @@ final class PeerMessages {
   Optional<String> sendIfUp(NodeId to, NamesMessage message) {
     // The link to a dead node stays open for a moment.
     Sent sent =
-        isGone.test(to) || !transport.peers().contains(to)
+        OwnerSearch.isGone(to, membership) || !transport.peers().contains(to)
             ? new Sent.NotConnected()
             : transport.send(to.name(), Lane.control(), frame(message));
     return switch (sent) {

@@ -1,5 +1,6 @@
 package io.roster.node.toolbox;
 
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
@@ -12,11 +13,6 @@ public record Toolbox(Nodes nodes, Rpc rpc, Groups groups, Topics topics, Locks 
 
   /** Returns the toolbox of the node that runs {@code system}. */
   public static Toolbox of(ProcessSystem system) {
-    return system.extension(
-        Toolbox.class,
-        () -> {
-          throw new IllegalStateException(
-              "expected the processes of a cluster node, got: " + system.node());
-        });
+    return ProcessRuntime.of(system).nodeExtension(Toolbox.class);
   }
 }

@@ -240,7 +240,7 @@ class DeadOwnersTest {
       Pid owner = own(cluster.node("a"), "chat");
       cluster.settle();
       var mayReconnect = new CompletableFuture<Boolean>();
-      LeasedNames.of(b.system()).afterInputs(mayReconnect::join);
+      LeasedNames.of(b.system()).part().execute(mayReconnect::join);
       var found = new CompletableFuture<Optional<Pid>>();
       try {
         var _ = b.nodes().disconnect(owner.nodeName());

@@ -414,6 +414,15 @@ public final class ProcessRuntime implements ProcessSystem {
     return type.cast(extensions.get(type));
   }
 
+  /** The {@link #extension} that a cluster node installs at its start. */
+  public <T> T nodeExtension(Class<T> type) {
+    T found = findExtension(type);
+    if (found == null) {
+      throw new IllegalStateException("expected the processes of a cluster node, got: " + node());
+    }
+    return found;
+  }
+
   /** Identifies the calling process, or else the thread. */
   public Object currentSender() {
     ProcessCell process = liveCurrentCell();

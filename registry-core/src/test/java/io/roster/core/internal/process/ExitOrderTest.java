@@ -18,6 +18,7 @@ import io.roster.core.support.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -47,6 +48,23 @@ class ExitOrderTest {
     return pid;
   }
 
+  private void onOutgoing(Consumer<Signal> listener) {
+    SignalGateway.of(system())
+        .connect(
+            new RemoteRouter() {
+              @Override
+              public SendResult route(Pid from, Destination to, Signal signal) {
+                return route(from, to.nodeName(), signal);
+              }
+
+              @Override
+              public SendResult route(Pid from, NodeName to, Signal signal) {
+                listener.accept(signal);
+                return SendResult.delivered();
+              }
+            });
+  }
+
   @Test
   void names_are_released_before_watchers_are_notified() {
     Pid pid = named();
@@ -62,21 +80,7 @@ class ExitOrderTest {
   void names_are_released_before_remote_links_and_monitors_fire() {
     var far = new NodeId(new NodeName("far"), 1);
     List<Object> seen = new ArrayList<>();
-    SignalGateway.of(system())
-        .connect(
-            new RemoteRouter() {
-              @Override
-              public SendResult route(Pid from, Destination to, Signal signal) {
-                return route(from, to.nodeName(), signal);
-              }
-
-              @Override
-              public SendResult route(Pid from, NodeName to, Signal signal) {
-                seen.add(signal.getClass());
-                seen.add(system().stats().names());
-                return SendResult.delivered();
-              }
-            });
+    onOutgoing(signal -> seen.addAll(List.of(signal.getClass(), system().stats().names())));
     Pid pid = named();
     SignalGateway.of(system()).deliver(new Pid(far, 1), pid, new Signal.Link(new Pid(far, 1)));
     SignalGateway.of(system()).deliver(new Pid(far, 1), pid, new Signal.Monitor(new Ref(far, 1)));
@@ -90,23 +94,13 @@ class ExitOrderTest {
   void a_request_cancelled_while_sending_removes_its_remote_monitor() {
     List<Object> seen = new ArrayList<>();
     Request request = Request.of(system());
-    SignalGateway.of(system())
-        .connect(
-            new RemoteRouter() {
-              @Override
-              public SendResult route(Pid from, Destination to, Signal signal) {
-                if (signal instanceof Signal.Monitor) {
-                  request.cancel();
-                }
-                seen.add(signal.getClass());
-                return SendResult.delivered();
-              }
-
-              @Override
-              public SendResult route(Pid from, NodeName to, Signal signal) {
-                return SendResult.delivered();
-              }
-            });
+    onOutgoing(
+        signal -> {
+          if (signal instanceof Signal.Monitor) {
+            request.cancel();
+          }
+          seen.add(signal.getClass());
+        });
 
     request.send(new Pid(new NodeId(new NodeName("far"), 1), 1), "hello");
 
@@ -130,19 +124,7 @@ class ExitOrderTest {
     var far = new Pid(new NodeId(new NodeName("far"), 1), 1);
     List<Object> seen = new ArrayList<>();
     SignalGateway gateway = SignalGateway.of(system());
-    gateway.connect(
-        new RemoteRouter() {
-          @Override
-          public SendResult route(Pid from, Destination to, Signal signal) {
-            return route(from, to.nodeName(), signal);
-          }
-
-          @Override
-          public SendResult route(Pid from, NodeName to, Signal signal) {
-            seen.add(signal.getClass());
-            return SendResult.delivered();
-          }
-        });
+    onOutgoing(signal -> seen.add(signal.getClass()));
     Pid pid = named();
     ProcessCell watcher = system().find(system().spawn(self -> self.receive())).orElseThrow();
     watcher.trapExits(true);

@@ -170,7 +170,7 @@ final class LeasePart {
   CompletableFuture<RegistryReply> evict(LeaseKey key) {
     return ask(ticket -> new ClientLeaseInput.Evict(ticket, key))
         .result()
-        .thenApplyAsync(reply -> reply, table::afterInputs);
+        .thenApplyAsync(reply -> reply, table.part());
   }
 
   CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
@@ -201,7 +201,7 @@ final class LeasePart {
                   silences.remove(call.id());
                   onEnd.run();
                   if (request instanceof Release || request instanceof Revoke) {
-                    table.afterInputs(() -> result.complete(reply));
+                    table.part().execute(() -> result.complete(reply));
                   } else {
                     result.complete(reply);
                   }

@@ -117,7 +117,7 @@ public final class NameDirectory {
     replica = ports.table().replica();
     search = OwnerSearch.of(ports.system());
     needsQuorum = ports.quorum().isEnabled();
-    afterChange = ports.table()::afterInputs;
+    afterChange = ports.table().part();
     watches = new Allowance(budget, WATCHES_MAX, "watches of a node");
     waiting = new Allowance(budget, WAITING_MAX, "waiting lookups");
     certainty =

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.common.collect.Range;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
@@ -96,11 +97,7 @@ public final class RegistryService implements AutoCloseable {
 
   /** For drills and tests, which have only a {@code RosterNode}. */
   public static RegistryService of(ProcessSystem system) {
-    return system.extension(
-        RegistryService.class,
-        () -> {
-          throw new IllegalStateException("expected a cluster node, got: " + system.node());
-        });
+    return ProcessRuntime.of(system).nodeExtension(RegistryService.class);
   }
 
   /** Starts a lease of an unknown holder. */

@@ -2,6 +2,7 @@ package io.roster.node.names.internal.engine;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
@@ -30,23 +31,16 @@ public interface LeasedNames {
   /** Sends the changes of all earlier inputs to the peers, without the usual pause. */
   void sendChanges();
 
-  /** Runs {@code task} when lookups show the effects of all earlier inputs. */
-  void afterInputs(Runnable task);
-
   /** Sets the listener for {@link NamesEffect.Displaced}. It runs on the names thread. */
   void onDisplaced(Consumer<Claim> listener);
 
   Replica replica();
 
-  /** The part that runs the names. */
+  /** The part that runs the names. Its tasks see the effects of all earlier inputs. */
   Part part();
 
   /** The released {@code GlobalNames.start} cannot return it. */
   static LeasedNames of(ProcessSystem system) {
-    return system.extension(
-        LeasedNames.class,
-        () -> {
-          throw new IllegalStateException("invariant: the global names have started");
-        });
+    return ProcessRuntime.of(system).nodeExtension(LeasedNames.class);
   }
 }

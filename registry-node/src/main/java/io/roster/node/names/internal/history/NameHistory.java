@@ -7,6 +7,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.naming.Registration;
@@ -88,11 +89,7 @@ public final class NameHistory {
   }
 
   public static NameHistory of(ProcessSystem system) {
-    return system.extension(
-        NameHistory.class,
-        () -> {
-          throw new IllegalStateException("invariant: the global names have started");
-        });
+    return ProcessRuntime.of(system).nodeExtension(NameHistory.class);
   }
 
   /** {@code only} gets each owner that lookups no longer show, and the next. It must not block. */

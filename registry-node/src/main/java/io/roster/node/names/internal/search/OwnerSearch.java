@@ -6,6 +6,7 @@ import com.google.common.collect.Comparators;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Timers;
@@ -97,11 +98,7 @@ public final class OwnerSearch {
   }
 
   public static OwnerSearch of(ProcessSystem system) {
-    return system.extension(
-        OwnerSearch.class,
-        () -> {
-          throw new IllegalStateException("invariant: the global names have started");
-        });
+    return ProcessRuntime.of(system).nodeExtension(OwnerSearch.class);
   }
 
   /**
@@ -150,9 +147,8 @@ public final class OwnerSearch {
   }
 
   /** False for a node that gossip does not know, because it may have just joined. */
-  public boolean isGone(NodeId node) {
-    return ports
-        .members
+  public static boolean isGone(NodeId node, Membership members) {
+    return members
         .member(node.name())
         .filter(known -> known.id().equals(node) ? !known.isUp() : known.id().compareTo(node) > 0)
         .isPresent();
@@ -215,7 +211,7 @@ public final class OwnerSearch {
     /** The table does not lag for local processes. */
     private boolean mayBeElsewhere(Claim claim) {
       NodeId node = claim.owner().node();
-      return mayBeAlive(claim) && !node.equals(self) && !isGone(node);
+      return mayBeAlive(claim) && !node.equals(self) && !isGone(node, ports.members);
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal answer of a later read needs its own reply

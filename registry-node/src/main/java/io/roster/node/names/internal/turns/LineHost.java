@@ -2,6 +2,7 @@ package io.roster.node.names.internal.turns;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
@@ -43,11 +44,7 @@ public final class LineHost {
   }
 
   public static LineHost of(ProcessSystem system) {
-    return system.extension(
-        LineHost.class,
-        () -> {
-          throw new IllegalStateException("invariant: the global names have started");
-        });
+    return ProcessRuntime.of(system).nodeExtension(LineHost.class);
   }
 
   public void start() {

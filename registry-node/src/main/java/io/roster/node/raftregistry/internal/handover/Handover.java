@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Feature;
@@ -56,7 +57,7 @@ public final class Handover implements NameEngine {
   private static final Logger LOG = Loggers.of(Handover.class);
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  private final Node node;
+  private final Setup setup;
   private final NamesContext context;
   private final TableEngine table;
   private final Tenure configured;
@@ -72,50 +73,38 @@ public final class Handover implements NameEngine {
   private boolean hasMetDefaultMode;
   private Consumer<HandoverStage> onStage = _ -> {};
 
-  record Node(
-      ProcessSystem system,
-      Transport transport,
-      NodeOptions options,
-      Optional<LogFolder> folder,
-      BooleanSupplier awaitsLinks) {}
+  /** A first founding waits while it {@code awaitsLinks}. */
+  public record Setup(
+      NodeOptions options, Optional<LogFolder> folder, BooleanSupplier awaitsLinks) {}
 
-  /** Create it before the names start. A first founding waits while it {@code awaitsLinks}. */
-  public Handover(
-      NamesContext context,
-      TableEngine table,
-      NodeOptions options,
-      Optional<LogFolder> folder,
-      BooleanSupplier awaitsLinks) {
+  /** Create it before the names start. */
+  public Handover(NamesContext context, TableEngine table, Setup setup) {
     this.context = context;
     this.table = table;
-    node = new Node(context.system, context.transport, options, folder, awaitsLinks);
-    configured = Tenure.of(node.system);
+    this.setup = setup;
+    configured = Tenure.of(context.system);
     stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
-    if (options.quorumVoters().isEmpty() && folder.filter(LogFile::retire).isPresent()) {
+    if (!configured.isEnabled() && setup.folder.filter(LogFile::retire).isPresent()) {
       LOG.warn(
           "{}: has no --quorum, so it has retired the log in {}",
-          node.system.node(),
-          folder.get().path());
+          context.system.node(),
+          setup.folder.get().path());
     }
   }
 
   /** For the command line and tests, which have only a {@code RosterNode}. */
   public static Handover of(ProcessSystem system) {
-    return system.extension(
-        Handover.class,
-        () -> {
-          throw new IllegalStateException("expected a cluster node, got: " + system.node());
-        });
+    return ProcessRuntime.of(system).nodeExtension(Handover.class);
   }
 
   @Override
   public Transport.FrameListener start(Transport.FrameListener next) {
-    var _ = node.system.extension(Handover.class, () -> this);
+    var _ = context.system.extension(Handover.class, () -> this);
     Consumer<NodeId> linkUp = peer -> context.part.execute(() -> linkUp(peer));
-    node.transport.onLinks(
+    context.transport.onLinks(
         Transport.LinkListener.of(
             linkUp, peer -> context.part.execute(() -> peers.linked.remove(peer))));
-    node.transport.peers().forEach(linkUp);
+    context.transport.peers().forEach(linkUp);
     frames = table.start(next);
     if (configured.isEnabled()) {
       var _ = startLog(configured);
@@ -145,7 +134,7 @@ public final class Handover implements NameEngine {
   }
 
   private LogSide startLog(Tenure tenure) {
-    var started = new LogSide(node, tenure, context, this);
+    var started = new LogSide(setup, tenure, context, this);
     side = started;
     frames = started.start(frames);
     context.part.execute(this::tick);
@@ -186,9 +175,9 @@ public final class Handover implements NameEngine {
     if (side == null && DEFAULT_MODE.isBefore(progress.stage())) {
       LOG.warn(
           "{}: has no --quorum, and follows the voters {} until it stops",
-          node.system.node(),
+          context.system.node(),
           progress.voters());
-      LogSide adopted = startLog(Tenure.adopted(node.system, progress.voters()));
+      LogSide adopted = startLog(Tenure.adopted(context.system, progress.voters()));
       var _ = adopted.view().apart();
       peers.members.forEach(it -> adopted.registry.handle(new NamesInput.MemberUp(it)));
     }
@@ -293,11 +282,12 @@ public final class Handover implements NameEngine {
    * The first voter to restart has no majority to ask, but it serves nothing without the quorum.
    */
   private void joinDefaultMode(LeasesSwitch ofLeases) {
-    NodeName self = node.system.node().name();
+    NodeName self = context.system.node().name();
     boolean hasReadDisk = !configured.list().contains(self) || status().copies().containsKey(self);
     if (hasReadDisk && (!hasEverHeld || status().isCertainlyUnused())) {
       LOG.info(
-          "{}: decides names without the voters until all nodes have --quorum", node.system.node());
+          "{}: decides names without the voters until all nodes have --quorum",
+          context.system.node());
       var _ = requireNonNull(side).view().apart();
       enter(DEFAULT_MODE);
       table.run();
@@ -339,7 +329,7 @@ public final class Handover implements NameEngine {
     LogSide log = requireNonNull(side);
     boolean holds = held != null && context.part.nowNanos() < held.untilNanos();
     // A voter is silent after its start, so it has met the others before it holds the quorum.
-    boolean mayBegin = holds && configured.list().contains(node.system.node().name());
+    boolean mayBegin = holds && configured.list().contains(context.system.node().name());
     peers.forgetGone(it -> held == null || held.otherHolders().contains(it));
     if (stage == EMPTY && hasLogBegun()) {
       enter(AWAITS_LOG);
@@ -361,7 +351,7 @@ public final class Handover implements NameEngine {
       if (reached == ON_LOG) {
         running.finish(ofLeases, context::perform);
         running = null;
-        LOG.info("{}: has moved its names and leases to the voters' log", node.system.node());
+        LOG.info("{}: has moved its names and leases to the voters' log", context.system.node());
         moveToLog(log, ofLeases);
       } else if (reached != stage) {
         enter(reached);
@@ -377,7 +367,7 @@ public final class Handover implements NameEngine {
           table.stop(remains.processes());
           running =
               new NodeImport(
-                  new ImportCommands(node.system.node(), context.replica.table, remains),
+                  new ImportCommands(context.system.node(), context.replica.table, remains),
                   log,
                   peers,
                   this::review);
@@ -404,10 +394,10 @@ public final class Handover implements NameEngine {
   }
 
   private void announce(NodeId to) {
-    if (side != null && VoterFrame.isReadBy(to.name(), node.transport)) {
+    if (side != null && VoterFrame.isReadBy(to.name(), context.transport)) {
       ByteString bytes =
           HandoverCodec.encode(new HandoverCodec.Progress(stage, side.tenure.voters()));
-      var _ = node.transport.send(to.name(), Lane.control(), new Frame(Feature.NAMES, bytes));
+      var _ = context.transport.send(to.name(), Lane.control(), new Frame(Feature.NAMES, bytes));
     }
   }
 

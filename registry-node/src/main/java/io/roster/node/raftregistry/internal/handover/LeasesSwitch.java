@@ -45,7 +45,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
   /** The successor gets them too. */
   private final List<ClientLeaseInput> leaves = new ArrayList<>();
 
-  private volatile @Nullable LeaseEngine logged;
+  private volatile @Nullable LeaseEngine logEngine;
   private boolean isStopping;
 
   /** The records, and the local processes that stood for leases. */
@@ -66,7 +66,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
 
   @Override
   public void handle(ClientLeaseInput input) {
-    LeaseEngine successor = logged;
+    LeaseEngine successor = logEngine;
     if (successor != null) {
       cross(namesThread, () -> successor.handle(input));
       return;
@@ -165,7 +165,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
         registry.startLeases(new LeaseEngine.Ports(ports.resources(), ports.observer(), effects));
     thread.execute(
         () -> {
-          logged = successor;
+          logEngine = successor;
           inputs.repeatOn(this::handle);
           leaves.forEach(this::handle);
         });
@@ -181,7 +181,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
 
   @Override
   public CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
-    LeaseEngine successor = logged;
+    LeaseEngine successor = logEngine;
     return successor == null
         ? CompletableFuture.supplyAsync(() -> Maps.toMap(keys, first.machine()::namesOf), thread)
         : CompletableFuture.supplyAsync(() -> Maps.toMap(keys, successor::namesOf), namesThread);

@@ -32,9 +32,9 @@ final class LogSide {
   private @Nullable StagedView view;
   private @Nullable LogPart logPart;
 
-  LogSide(Handover.Node node, Tenure tenure, NamesContext names, Handover handover) {
+  LogSide(Handover.Setup setup, Tenure tenure, NamesContext names, Handover handover) {
     this.tenure = tenure;
-    ProcessSystem system = node.system();
+    ProcessSystem system = names.system;
     Scheduler thread = names.part;
     var listener =
         new QuorumPart.Listener(
@@ -42,19 +42,19 @@ final class LogSide {
                 thread.execute(() -> handover.quorumHeld(new TenureEffect.Held(until, holders))),
             () -> thread.execute(handover::quorumLost),
             () -> thread.execute(handover::ownersEnded));
-    quorum = new QuorumPart(system, node.transport(), tenure, listener, names.table::localOwners);
-    var setup =
+    quorum = new QuorumPart(system, names.transport, tenure, listener, names.table::localOwners);
+    var logSetup =
         new LogPart.Setup(
-            node.options().cluster(),
+            setup.options().cluster(),
             tenure.voters(),
-            node.folder(),
-            () -> new RegistryState(node.options().longestLease()),
-            RegistryState.waitForForgottenLeases(node.options().longestLease()),
-            node.awaitsLinks());
+            setup.folder(),
+            () -> new RegistryState(setup.options().longestLease()),
+            RegistryState.waitForForgottenLeases(setup.options().longestLease()),
+            setup.awaitsLinks());
     Function<LogView, LogPart> log =
         shown -> {
           view = new StagedView(shown, () -> thread.execute(handover::review));
-          logPart = new LogPart(system, node.transport(), setup, thread, view);
+          logPart = new LogPart(system, names.transport, logSetup, thread, view);
           return logPart;
         };
     Consumer<NamesEffect> effects =

@@ -1,10 +1,19 @@
 package io.roster.node.raftregistry.internal.handover;
 
+import com.google.common.collect.Iterators;
+import com.google.protobuf.ByteString;
+import io.roster.core.time.HybridClock;
+import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
+import io.roster.node.raftregistry.internal.format.RegistryCommand;
+import io.roster.node.raftregistry.internal.format.RegistryDecision;
+import io.roster.node.raftregistry.internal.format.RegistryFormat;
 import io.roster.node.raftregistry.internal.state.RegistryData;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Brings the stopped default mode of one node into the log, through failures and lost tenures. */
 final class NodeImport {
+
+  private static final int BATCH_BYTES = 256 << 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private final ImportCommands source;
   private final LogSide side;
   private final PeerStages peers;
   private final Runnable onProgress;
   private boolean hasClaims;
-  private @Nullable ImportRun run;
-  private int logOfRun;
+  private @Nullable Attempt attempt;
 
   NodeImport(ImportCommands source, LogSide side, PeerStages peers, Runnable onProgress) {
     this.source = source;
@@ -32,20 +43,19 @@ final class NodeImport {
   /** The owners end with the quorum. */
   void quorumLost() {
     hasClaims = false;
-    run = null;
+    attempt = null;
   }
 
   HandoverStage proceed(boolean holdsQuorum) {
-    if (run == null || run.hasFailed() || logOfRun != side.view().logs()) {
+    if (attempt == null || attempt.hasFailed || attempt.log != side.view().logs()) {
       if (side.view().logs() == 0
           || side.log().status().leader().isEmpty()
           || (hasClaims && !holdsQuorum)) {
         return HandoverStage.IMPORTS_OWN;
       }
-      logOfRun = side.view().logs();
-      run = new ImportRun(source, hasClaims, side.log(), peers, onProgress);
+      attempt = new Attempt();
     }
-    HandoverStage reached = run.proceed();
+    HandoverStage reached = attempt.proceed();
     return reached == HandoverStage.ON_LOG && !holdsQuorum ? HandoverStage.IMPORTED : reached;
   }
 
@@ -71,9 +81,83 @@ final class NodeImport {
                                     new NamesEffect.Resolved(own, it),
                                     new NamesEffect.StopLoser(own, it)))));
     leases.discard(source.leases(), imported);
-    long tenure = Objects.requireNonNull(run).tenure();
+    long tenure = Objects.requireNonNull(attempt).tenure;
     side.registry.keepShowingNames();
     side.view().show(source.table(), () -> side.registry.resume(tenure));
     losses.forEach(effects);
+  }
+
+  /**
+   * Imports into one log, in one tenure. The commands are safe to repeat, so a failed attempt is
+   * simply replaced.
+   */
+  private final class Attempt {
+
+    private final int log = side.view().logs();
+    private Iterator<RegistryCommand> commands = source.leasesOf(source.self()::equals);
+    private HandoverStage stage = HandoverStage.IMPORTS_OWN;
+    private int unanswered;
+    private boolean hasFailed;
+    private boolean hasSentBarrier;
+
+    /** The tenure that has the claims, or zero. */
+    private long tenure;
+
+    /** With claims, the node must hold the quorum. */
+    Attempt() {
+      if (hasClaims) {
+        var begin = new RegistryCommand.BeginTenure(HybridClock.system().next());
+        commands = Iterators.concat(List.of(begin).iterator(), source.claims(), commands);
+      }
+    }
+
+    /** Returns {@code ON_LOG} when the view has the imports of all nodes. */
+    HandoverStage proceed() {
+      while (unanswered == 0 && !hasFailed) {
+        if (stage == HandoverStage.IMPORTS_OWN && !commands.hasNext()) {
+          stage = HandoverStage.IMPORTS_ORPHANS;
+          // Evaluated only after the wait below.
+          commands =
+              source.leasesOf(
+                  host ->
+                      !host.equals(source.self())
+                          && !peers.hasReached(host, HandoverStage.IMPORTS_ORPHANS));
+        } else if (stage != HandoverStage.IMPORTS_OWN && !peers.allHaveReached(stage)) {
+          break;
+        } else if (commands.hasNext()) {
+          sendBatch();
+        } else if (stage == HandoverStage.IMPORTS_ORPHANS) {
+          stage = HandoverStage.IMPORTED;
+        } else if (hasSentBarrier) {
+          return HandoverStage.ON_LOG;
+        } else {
+          hasSentBarrier = true;
+          unanswered++;
+          side.log().barrier(TIMEOUT, this::answered);
+        }
+      }
+      return stage;
+    }
+
+    private void sendBatch() {
+      for (int bytes = 0; bytes < BATCH_BYTES && commands.hasNext(); unanswered++) {
+        ByteString command = RegistryFormat.COMMANDS.encode(commands.next());
+        bytes += command.size();
+        side.log().propose(command, TIMEOUT, this::answered);
+      }
+    }
+
+    private void answered(LogOutcome outcome) {
+      if (!(outcome instanceof LogOutcome.Applied(ByteString reply))) {
+        hasFailed = true;
+      } else if (!reply.isEmpty()
+          && RegistryFormat.DECISIONS.decodeLogged(reply)
+              instanceof RegistryDecision.Granted(long number)) {
+        tenure = number;
+      }
+      if (--unanswered == 0) {
+        onProgress.run();
+      }
+    }
   }
 }
