@@ -130,9 +130,10 @@ class ClusterIT {
     assertThat(add(owner, name, 0)).isEqualTo(new CallResult.Replied<>(43L));
   }
 
-  @Test
-  void a_program_outside_the_cluster_calls_by_name_and_fails_over() throws Exception {
-    var all = startThree(NodeMode.DEFAULT);
+  @ParameterizedTest
+  @EnumSource(names = {"DEFAULT", "VOTERS"})
+  void a_program_outside_the_cluster_calls_by_name_and_fails_over(NodeMode mode) throws Exception {
+    var all = startThree(mode);
     var name = new ProcessName("counter");
     assertThat(all.get(1).fleet().start(name, CounterModule.WORKER, new CounterModule.Count(1)))
         .isInstanceOf(WorkerStart.Started.class);
@@ -141,6 +142,7 @@ class ClusterIT {
     }
     var entry =
         all.stream()
+            .skip(1) // the only voter
             .filter(node -> !node.names().whereis(name).orElseThrow().node().equals(node.id()))
             .findFirst()
             .orElseThrow();

@@ -8,12 +8,12 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;
 import io.roster.core.server.ServerRef;
-import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,9 +36,20 @@ class MissionIT {
 
   @Test
   void a_crash_releases_the_names_of_a_node_and_its_workers_continue_elsewhere() throws Exception {
-    var a = start("a");
-    start("b");
-    start("c");
+    checkCrash(NodeMode.DEFAULT, NodeOptions.loopback("a"));
+  }
+
+  @Test
+  @Tag("full")
+  void so_it_is_with_voters() throws Exception {
+    // The only voter runs no workers, so it is not the node that crashes.
+    checkCrash(NodeMode.VOTERS, NodeOptions.loopback("a").withWeight(0));
+  }
+
+  private void checkCrash(NodeMode mode, NodeOptions first) throws Exception {
+    var a = ready(mode.start(first, new CounterModule()));
+    ready(mode.join(a, NodeOptions.loopback("b"), new CounterModule()));
+    ready(mode.join(a, NodeOptions.loopback("c"), new CounterModule()));
     a.fleet().start(WORKER, CounterModule.WORKER, new CounterModule.Count(7)).orElseThrow();
     await().atMost(TIMEOUT).until(() -> nodes.stream().allMatch(MissionIT::seesWorkerInPlace));
     assertThat(add(a, WORKER, 1)).isEqualTo(8);
@@ -65,9 +76,7 @@ class MissionIT {
     }
   }
 
-  private RosterNode start(String name) throws Exception {
-    var seeds = nodes.stream().map(it -> HostPort.of(it.gossipAddress())).toList();
-    var node = RosterNode.start(NodeOptions.loopback(name).withSeeds(seeds), new CounterModule());
+  private RosterNode ready(RosterNode node) throws Exception {
     nodes.add(node);
     assertThat(node.awaitReady(TIMEOUT)).isTrue();
     return node;

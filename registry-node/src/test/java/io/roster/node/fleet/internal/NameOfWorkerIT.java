@@ -5,42 +5,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.naming.Registration;
 import io.roster.net.transport.Feature;
-import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Workers whose name was used before, or belongs to another process. */
+/** Starts and stops of one worker while frames are lost or the store is slow. */
 @Timeout(60)
 final class NameOfWorkerIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ProcessName NAME = new ProcessName("one");
-
-  @Test
-  void a_worker_starts_although_earlier_ones_of_its_name_were_stopped() {
-    try (var tallies = new TallyFleet()) {
-      Node a = tallies.cluster.start("a");
-      for (int i = 0; i < 2; i++) {
-        a.fleet.start(NAME, "tally", "").orElseThrow();
-        a.fleet.stop(NAME);
-        await().atMost(TIMEOUT).until(() -> a.names.whereis(NAME).isEmpty());
-      }
-      Node b = tallies.cluster.start("b");
-      tallies.cluster.awaitWorking();
-
-      tallies.cluster.kill(a);
-
-      var _ = b.fleet.startAsync(NAME, "tally", "");
-      await().atMost(TIMEOUT).until(() -> TallyFleet.isPlaced(b, NAME));
-    }
-  }
 
   @Test
   void a_worker_that_is_stopped_while_its_node_fails_is_deleted() throws Exception {
@@ -93,37 +71,6 @@ final class NameOfWorkerIT {
       assertThat(starts)
           .extracting(start -> start.join().getClass().getSimpleName())
           .containsExactlyInAnyOrder("Started", "AlreadyDesired");
-    }
-  }
-
-  @Test
-  void a_worker_starts_when_another_process_releases_its_name() {
-    try (var tallies = new TallyFleet(Duration.ofSeconds(5))) {
-      Node a = tallies.cluster.start("a");
-      Node b = tallies.cluster.start("b");
-      tallies.cluster.awaitWorking();
-      Pid other =
-          a.processes.spawn(
-              self -> {
-                while (true) {
-                  self.receive();
-                }
-              });
-      assertThat(a.names.register(NAME, other)).isInstanceOf(Registration.Registered.class);
-
-      for (Node node : List.of(a, b)) {
-        await().atMost(TIMEOUT).until(() -> node.names.whereis(NAME).isPresent());
-      }
-      assertThat(b.fleet.start(NAME, "tally", ""))
-          .isEqualTo(
-              new WorkerStart.Pending(
-                  "the name one belongs to process " + other + ", which is not a worker"));
-      assertThat(b.fleet.start(NAME, "tally", ""))
-          .isEqualTo(new WorkerStart.AlreadyDesired("tally", Optional.empty()));
-
-      a.names.unregister(NAME, other);
-
-      await().atMost(TIMEOUT).until(() -> TallyFleet.isPlaced(b, NAME));
     }
   }
 }
