@@ -94,6 +94,51 @@ class VoterUpgradeIT {
     check(client, "without-a");
   }
 
+  /**
+   * The release gives {@code d} a seat as soon as most voters name it. So {@code c} is upgraded
+   * with three voters in its option and four in its log, and must count by the log.
+   */
+  @Test
+  @Tag("slow")
+  void an_upgrade_in_the_middle_of_a_change_of_voters_keeps_the_list_and_the_locks()
+      throws Exception {
+    Build release = Build.firstReleaseWithLog();
+    List<String> four = List.of("a", "b", "c", "d");
+    Jvm client = startAll(release);
+    lab.setOption("roster.quorum.voters", four);
+    start(release, "d");
+    restart(release, "a", four, client);
+    restart(release, "b", four, client);
+    node("d").awaitReady();
+
+    restart(Build.current(), "c", VOTERS, client);
+    awaitVoters(four);
+    for (String voter : List.of("d", "a", "b")) {
+      restart(Build.current(), voter, four, client);
+      awaitVoters(four);
+    }
+    node("a").admin().awaitJson("GET /members", "", it -> changeOf(it).contains("waits for [c]"));
+
+    restart(Build.current(), "c", four, client);
+    awaitVoters(four);
+    node("a").admin().awaitJson("GET /members", "", it -> changeOf(it).isEmpty());
+    // Only a majority with d can now serve the client.
+    node("a").jvm().stop();
+    check(client, "without-a");
+  }
+
+  private void restart(Build build, String voter, List<String> wish, Jvm client) throws Exception {
+    node(voter).jvm().stop();
+    lab.setOption("roster.quorum.voters", wish);
+    start(build, voter);
+    node(voter).awaitReady();
+    check(client, build.label() + "-" + voter + "-" + client.lines().size());
+  }
+
+  private static String changeOf(JsonElement members) {
+    return members.getAsJsonObject().getAsJsonObject("log").get("change").getAsString();
+  }
+
   private void awaitRefusalToFinish(String cause) {
     var reply =
         Lab.patiently("a refusal with " + cause)
@@ -108,7 +153,7 @@ class VoterUpgradeIT {
     for (String voter : VOTERS) {
       start(release, voter);
     }
-    awaitVoters();
+    awaitVoters(VOTERS);
     String addresses = String.join(",", VOTERS.stream().map(lab::linkAddress).toList());
     Jvm client = lab.run(release, LockLoad.class, List.of(addresses));
     check(client, "started");
@@ -117,7 +162,7 @@ class VoterUpgradeIT {
 
   private void rejoin(Build build, String voter, Jvm client) throws IOException {
     start(build, voter);
-    awaitVoters();
+    awaitVoters(VOTERS);
     check(client, build.label() + "-" + voter + "-" + client.lines().size());
   }
 
@@ -125,17 +170,17 @@ class VoterUpgradeIT {
     nodes.put(voter, lab.node(build, voter, VOTERS.toArray(String[]::new)));
   }
 
-  private void awaitVoters() throws IOException {
+  private void awaitVoters(List<String> names) throws IOException {
     for (Lab.Node node : nodes.values()) {
       node.awaitReady();
       node.admin().json("GET /health/ready", "");
-      node.admin().awaitJson("GET /members", "", VoterUpgradeIT::doAllVote);
+      node.admin().awaitJson("GET /members", "", it -> doAllVote(names, it));
     }
   }
 
-  private static boolean doAllVote(JsonElement members) {
+  private static boolean doAllVote(List<String> names, JsonElement members) {
     var voters = members.getAsJsonObject().getAsJsonObject("log").getAsJsonArray("voters");
-    assertThat(voters).hasSameSizeAs(VOTERS);
+    assertThat(voters).hasSameSizeAs(names);
     return voters.asList().stream()
         .map(JsonElement::getAsJsonObject)
         .allMatch(
