@@ -40,6 +40,9 @@ final class LeaseHomes {
   /** Leaves most of {@link TenureQueue#SENT_MAX} to requests. */
   static final int MOVES_MAX = 256;
 
+  /** A move rewrites each name on all nodes. No further one starts while so many are under way. */
+  static final int MOVING_NAMES_MAX = 2_000;
+
   private static final int LEASES_MAX = 65_536;
   private static final int REASON_CHARS_MAX = 400;
 
@@ -51,6 +54,7 @@ final class LeaseHomes {
 
   private final Set<LeaseKey> moving = new HashSet<>();
   private Iterator<LiveLease> orphans = Collections.emptyIterator();
+  private int movingNames;
   private boolean isReviewDue;
   private boolean isLeaving;
   private boolean hasLeft;
@@ -173,7 +177,10 @@ final class LeaseHomes {
   }
 
   private void moveMore() {
-    while (orphans.hasNext() && moving.size() < MOVES_MAX && !isLeaving) {
+    while (orphans.hasNext()
+        && moving.size() < MOVES_MAX
+        && movingNames < MOVING_NAMES_MAX
+        && !isLeaving) {
       if (!parts.queue().isOpen()) {
         reviewLater();
         return;
@@ -191,7 +198,9 @@ final class LeaseHomes {
   }
 
   private void move(LiveLease lease, Pid to) {
+    int names = lease.names().size();
     moving.add(lease.key());
+    movingNames += names;
     parts
         .queue()
         .insist(
@@ -199,6 +208,7 @@ final class LeaseHomes {
             () -> true,
             _ -> {
               moving.remove(lease.key());
+              movingNames -= names;
               stopUnlessHome(lease.key());
               parts
                   .data()
