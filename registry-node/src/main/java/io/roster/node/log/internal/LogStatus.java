@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  * @param copies for each present voter that has read its folder, whether its log has had a batch
  * @param refusal the {@link LogState#refusal} of the voter that this node follows
  * @param isFoundedAgain whether that voter's log has replaced an earlier one
- * @param doubt why the log may have a successor. The node must then grant nothing, and report no
- *     lease as ended
+ * @param doubt why the log may have a successor or a rival. The node must then grant nothing, and
+ *     report no lease as ended
  * @param otherLogs the present voters whose log is not the newest that this node knows
  * @param newcomers the wished voters that do not count yet
  */

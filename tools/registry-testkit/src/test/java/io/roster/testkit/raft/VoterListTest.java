@@ -107,6 +107,23 @@ class VoterListTest {
   }
 
   @Test
+  void two_logs_of_which_neither_prevails_grant_nothing_until_one_is_given_up() {
+    cluster.started().named = names("def");
+    var added = List.of(cluster.start("d"), cluster.start("e"), cluster.start("f"));
+    cluster.separate(added.toArray(SimLogNode[]::new));
+    cluster.confirm(added.getFirst().write());
+
+    cluster.network.heal();
+    cluster.runMillis(2000);
+    assertThat(cluster.nodes.values())
+        .allSatisfy(it -> assertThat(it.sees().doubt().orElseThrow()).contains("another log"));
+
+    added.forEach(cluster::kill);
+    cluster.runMillis(1000);
+    assertThat(cluster.outsider().sees().doubt()).isEmpty();
+  }
+
+  @Test
   void new_voters_that_have_seen_the_log_wait_for_its_only_voter() {
     var sim = RaftSim.of(1).started();
     sim.named = names("abc");

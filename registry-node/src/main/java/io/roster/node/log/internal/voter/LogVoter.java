@@ -11,8 +11,8 @@ import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.StateDigest;
 import io.roster.node.log.internal.protocol.DigestVotes;
 import io.roster.node.log.internal.protocol.KnownLog;
+import io.roster.node.log.internal.protocol.LogDoubt;
 import io.roster.node.log.internal.protocol.PresentVoters;
-import io.roster.node.log.internal.protocol.RestartDoubt;
 import io.roster.node.log.internal.protocol.VoterDistances;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class LogVoter {
   private final LogMessage.Sender sender;
   private final Consumer<Status> announcer;
   private final PresentVoters present;
-  private final RestartDoubt doubt;
+  private final LogDoubt doubt;
   private final DiskWatch watch;
   private final DivergenceMark divergence;
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
@@ -62,7 +62,7 @@ public final class LogVoter {
     this.announcer = announcer;
     present = new PresentVoters(context.scheduler(), known);
     distances = new VoterDistances(context.self().name(), context.scheduler(), sender);
-    doubt = new RestartDoubt(context.doubtWait());
+    doubt = new LogDoubt(context.doubtWait());
     watch = new DiskWatch(context.scheduler());
     divergence = new DivergenceMark(context.folder());
     announced = Status.unusable(context.wish(), "");

@@ -8,8 +8,8 @@ import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterRecord;
+import io.roster.node.log.internal.protocol.LogDoubt;
 import io.roster.node.log.internal.protocol.PresentVoters;
-import io.roster.node.log.internal.protocol.RestartDoubt;
 import io.roster.node.log.internal.protocol.SeatRules;
 import io.roster.node.log.internal.protocol.VoterDistances;
 import java.util.List;
@@ -104,7 +104,7 @@ final class OpenVoter {
   }
 
   /** Whether other nodes should hear at once of what has changed since that status. */
-  boolean hasNews(Status last, RestartDoubt doubt) {
+  boolean hasNews(Status last, LogDoubt doubt) {
     VoterDisk now = store.disk();
     Predicate<VoterDisk> isSame =
         it ->

@@ -10,24 +10,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a voter's log may have been replaced while its disk was away: limit D of {@code
- * founding.pml}. A founding needs a node of each name, so a voter that has run all along would
- * know.
+ * Whether another log may grant names too. That is so while a present voter leads a foreign log,
+ * and after a restart, because the log may have been replaced while this disk was away: limit D of
+ * {@code founding.pml}. A founding needs a node of each name, so a voter that has run all along
+ * would know.
  */
-public final class RestartDoubt {
+public final class LogDoubt {
   private final Duration wait;
   private List<NodeName> unheard = List.of();
+  private List<NodeName> rivals = List.of();
   private @Nullable VoterDisk atStart;
   private boolean isOver;
   private long ledNanos = Long.MAX_VALUE;
 
   /** A successor's leases can last for {@code wait} after it has lost its majority. */
-  public RestartDoubt(Duration wait) {
+  public LogDoubt(Duration wait) {
     this.wait = wait;
   }
 
   /** Call it only while the voter's store is open. */
   public void review(Status own, PresentVoters present, boolean hasFounded, long nowNanos) {
+    rivals =
+        present.all().stream()
+            .filter(it -> it.leads() && it.lineage().isForeignTo(own.lineage()))
+            .flatMap(it -> it.leader().stream())
+            .toList();
     if (isOver) {
       return;
     }
@@ -55,11 +62,16 @@ public final class RestartDoubt {
   }
 
   public boolean isOpen() {
-    return !isOver;
+    return !isOver || !rivals.isEmpty();
   }
 
   /** Why nodes must grant nothing, and report no lease as ended. */
   public Optional<String> reason() {
+    if (!rivals.isEmpty()) {
+      return Optional.of(
+          "the voters grant nothing while %s leads another log. To choose one, see 'When the voters have different logs' in docs/registry/quorum.md"
+              .formatted(rivals.getFirst()));
+    }
     if (isOver) {
       return Optional.empty();
     }
