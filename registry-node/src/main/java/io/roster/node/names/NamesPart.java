@@ -267,17 +267,12 @@ final class NamesPart {
 
     @Override
     public void send(NamesInput input) {
-      part.execute(
-          () -> {
-            if (input instanceof NamesInput.Unreserve(Claim claim, var cause, var detail)) {
-              history.ended(claim, cause, detail);
-            }
-            if (input instanceof NamesInput.Common common) {
-              engine.handle(common);
-            } else {
-              table.tell(input);
-            }
-          });
+      part.execute(() -> exits.reservations.handle(input));
+    }
+
+    @Override
+    public void afterEnds(Runnable task) {
+      part.execute(() -> exits.reservations.afterRemoval(task));
     }
 
     @Override

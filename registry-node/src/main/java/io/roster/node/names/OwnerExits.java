@@ -17,6 +17,7 @@ import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.table.NameSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -36,10 +37,12 @@ final class OwnerExits implements ExitHook {
 
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
 
-  /** More names are released in steps. A lease, which must not get that as news, has no more. */
-  private static final int NAMES_AT_ONCE_MAX = 10_000;
-
   private static final int NAMES_PER_STEP = 1_000;
+
+  /** Owners with more names than this are released one after the other. */
+  private static final int FEW_NAMES = 16;
+
+  final EndedReservations reservations;
 
   private final NamesContext context;
   private final TableEngine table;
@@ -50,9 +53,14 @@ final class OwnerExits implements ExitHook {
   /** The exits that later requests may overtake. There is at most one for each owner. */
   private final Map<Pid, ExitReason> delayed = new ConcurrentHashMap<>();
 
+  /** Confined to the names thread. */
+  private final Deque<LargeExit> large = new ArrayDeque<>();
+
   // Guarded by this.
   private final Deque<Pid> backlog = new ArrayDeque<>();
   private int queued;
+
+  private record LargeExit(Pid owner, Iterator<List<ProcessName>> steps) {}
 
   OwnerExits(NamesContext context, TableEngine table, NameEngine engine, NameHistory history) {
     this.context = context;
@@ -60,6 +68,18 @@ final class OwnerExits implements ExitHook {
     this.engine = engine;
     this.history = history;
     locks = LockOwners.of(context.system);
+    reservations = new EndedReservations(context.part, this::fromLeases);
+  }
+
+  private void fromLeases(NamesInput input) {
+    if (input instanceof NamesInput.Unreserve(Claim claim, var cause, var detail)) {
+      history.ended(claim, cause, detail);
+    }
+    if (input instanceof NamesInput.Common common) {
+      engine.handle(common);
+    } else {
+      table.tell(input);
+    }
   }
 
   /**
@@ -116,20 +136,38 @@ final class OwnerExits implements ExitHook {
 
   private void releaseAll(Pid pid, ExitReason reason) {
     NameSet names = table.namesOf(pid);
-    if (names.size() > NAMES_AT_ONCE_MAX) {
-      delayed.put(pid, reason);
-      releaseInSteps(pid, reason, Iterators.partition(names.stream().iterator(), NAMES_PER_STEP));
-    } else {
+    if (names.size() <= FEW_NAMES) {
       finish(pid, reason);
+      return;
+    }
+    delayed.put(pid, reason);
+    large.add(
+        new LargeExit(
+            pid,
+            names.size() > NAMES_PER_STEP
+                ? Iterators.partition(names.stream().iterator(), NAMES_PER_STEP)
+                : Collections.emptyIterator()));
+    if (large.size() == 1) {
+      stepLarge();
     }
   }
 
-  private void releaseInSteps(Pid pid, ExitReason reason, Iterator<List<ProcessName>> steps) {
-    if (steps.hasNext()) {
-      context.part.execute(() -> releaseInSteps(pid, reason, steps));
-      releaseSome(pid, reason, steps.next());
-    } else if (delayed.remove(pid) != null) {
-      finish(pid, reason);
+  /** A finished exit stays first until the next step, so that later ones wait for their turn. */
+  private void stepLarge() {
+    while (!large.isEmpty()) {
+      LargeExit next = large.getFirst();
+      ExitReason reason = delayed.get(next.owner);
+      if (reason != null) {
+        context.part.execute(this::stepLarge);
+        if (next.steps.hasNext()) {
+          releaseSome(next.owner, reason, next.steps.next());
+        } else {
+          delayed.remove(next.owner);
+          finish(next.owner, reason);
+        }
+        return;
+      }
+      large.removeFirst();
     }
   }
 
@@ -150,7 +188,7 @@ final class OwnerExits implements ExitHook {
 
   /** Passes an input to the engine, after the exits that it depends on. On the names thread. */
   void handleAfterExits(NamesInput.Common input) {
-    if (!delayed.isEmpty()) {
+    if (!delayed.isEmpty() || !reservations.isEmpty()) {
       switch (input) {
         case NamesInput.Register it -> hurry(it.name());
         case NamesInput.Unregister it -> hurry(it.name());
@@ -168,8 +206,11 @@ final class OwnerExits implements ExitHook {
     engine.handle(input);
   }
 
-  /** Releases the name now if its owner's exit is delayed. On the names thread. */
+  /**
+   * Releases the name now if its owner's exit or its lease's end is delayed. On the names thread.
+   */
   void hurry(ProcessName name) {
+    reservations.hurry(name);
     Pid owner =
         context
             .replica
@@ -181,7 +222,7 @@ final class OwnerExits implements ExitHook {
     if (owner == null || reason == null) {
       return;
     }
-    if (table.namesOf(owner).size() > NAMES_AT_ONCE_MAX) {
+    if (table.namesOf(owner).size() > NAMES_PER_STEP) {
       releaseSome(owner, reason, List.of(name));
     } else {
       delayed.remove(owner);

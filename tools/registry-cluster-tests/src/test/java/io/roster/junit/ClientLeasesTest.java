@@ -103,10 +103,15 @@ class ClientLeasesTest {
     awaitNextProcess(opened);
   }
 
-  @ModeTest
-  void a_lease_keeps_its_names_if_their_release_is_known_long_before_the_exit_of_its_process() {
+  /** So many names are released in steps. */
+  @ModeTest(cases = {"0", "1100"})
+  void a_lease_keeps_its_names_if_their_release_is_known_long_before_the_exit_of_its_process(
+      int more) {
     var opened = (Opened) result(on("b").open(TTL));
     assertThat(ask("b", name(opened.lease(), "svc"))).isInstanceOf(Granted.class);
+    for (int i = 0; i < more; i++) {
+      assertThat(ask("b", name(opened.lease(), "more/" + i))).isInstanceOf(Granted.class);
+    }
     var system = cluster.node("b").system();
     // This hook runs on the test's thread, after that of the names. Each lease takes a round.
     system.onExit(opened.owner(), (_, _) -> IntStream.range(0, 3).forEach(_ -> open("b")));
@@ -114,6 +119,7 @@ class ClientLeasesTest {
     system.exit(opened.owner(), new ExitReason.QuorumLost("default"));
 
     awaitNextProcess(opened);
+    await().atMost(TIMEOUT).until(() -> cluster.node("c").names().count("more/") == more);
   }
 
   private void awaitNextProcess(Opened opened) {

@@ -3,6 +3,8 @@ package io.roster.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ContiguousSet;
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -10,6 +12,7 @@ import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.RosterNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -75,9 +78,9 @@ class MassExitTest {
     return node.names().registerAsync(name, node.system().spawn(ProcessContext::receive), Map.of());
   }
 
-  @ModeTest
-  void a_request_for_another_name_overtakes_most_releases() {
-    registerSessions(OWNERS, OWNERS);
+  @ModeTest(cases = {"4000", "40"})
+  void a_request_for_another_name_overtakes_most_releases(int processes) {
+    registerSessions(processes, OWNERS);
     List<ProcessName> changed = Collections.synchronizedList(new ArrayList<>());
     var _ = cluster.node("b").names().watchAll(event -> changed.add(event.name()));
     var other = new ProcessName("other");
@@ -114,8 +117,26 @@ class MassExitTest {
     assertThat(changed.indexOf(session(OWNERS - 1))).isBetween(0, OWNERS / 2);
   }
 
-  /** The second case is a process whose names are too many for one step. */
-  @ModeTest(cases = {"4000, 4000", "1, 12000"})
+  @ModeTest
+  void the_names_of_a_large_lease_are_gone_after_its_close() {
+    var lease = a.lease(Duration.ofMinutes(5), "sessions");
+    for (var batch : Iterables.partition(ContiguousSet.closedOpen(0, OWNERS), 500)) {
+      batch.stream()
+          .map(it -> lease.registerAsync(session(it).value(), Map.of()))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    awaitSessions(OWNERS);
+
+    lease.close();
+
+    assertThat(a.names().whereis(session(OWNERS - 1))).isEmpty();
+    assertThat(register(a, session(OWNERS - 1)).join()).isInstanceOf(Registration.Registered.class);
+    awaitSessions(1);
+  }
+
+  /** The last case is a process whose names are too many for one step. */
+  @ModeTest(cases = {"4000, 4000", "40, 4000", "1, 12000"})
   void a_request_of_any_node_finds_an_ended_name_free(int processes, int names) {
     registerSessions(processes, names);
 

@@ -135,7 +135,8 @@ final class LeasePart {
     sick.onChange(() -> queue(new ClientLeaseInput.Aside(sick.aside())));
     table.onDisplaced(
         claim -> {
-          if (processes.contains(claim.owner()) && !isStopping) {
+          // A lease outlives its process, whose names are released one by one if they are many.
+          if (processes.contains(claim.owner()) && system.isAlive(claim.owner()) && !isStopping) {
             queue(new ClientLeaseInput.Displaced(claim));
           }
         });
@@ -170,7 +171,7 @@ final class LeasePart {
   CompletableFuture<RegistryReply> evict(LeaseKey key) {
     return ask(ticket -> new ClientLeaseInput.Evict(ticket, key))
         .result()
-        .thenApplyAsync(reply -> reply, table.part());
+        .thenApplyAsync(reply -> reply, table::afterEnds);
   }
 
   CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
@@ -200,7 +201,9 @@ final class LeasePart {
                 reply -> {
                   silences.remove(call.id());
                   onEnd.run();
-                  if (request instanceof Release || request instanceof Revoke) {
+                  if (request instanceof Revoke) {
+                    table.afterEnds(() -> result.complete(reply));
+                  } else if (request instanceof Release) {
                     table.part().execute(() -> result.complete(reply));
                   } else {
                     result.complete(reply);

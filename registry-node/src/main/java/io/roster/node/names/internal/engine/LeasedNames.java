@@ -31,12 +31,18 @@ public interface LeasedNames {
   /** Sends the changes of all earlier inputs to the peers, without the usual pause. */
   void sendChanges();
 
+  /** Runs {@code task} when lookups miss the names of all leases that have ended so far. */
+  void afterEnds(Runnable task);
+
   /** Sets the listener for {@link NamesEffect.Displaced}. It runs on the names thread. */
   void onDisplaced(Consumer<Claim> listener);
 
   Replica replica();
 
-  /** The part that runs the names. Its tasks see the effects of all earlier inputs. */
+  /**
+   * The part that runs the names. Its tasks see the effects of earlier inputs, but see {@link
+   * #afterEnds}.
+   */
   Part part();
 
   /** The released {@code GlobalNames.start} cannot return it. */
