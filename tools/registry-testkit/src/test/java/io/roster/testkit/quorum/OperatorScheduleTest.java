@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -233,23 +234,32 @@ class OperatorScheduleTest {
 
     /**
      * Empty voters found a new log if no reachable node remembers the old one. To stay within that
-     * limit, disks go away only while all nodes are linked, and lists change only when they are
-     * back.
+     * limit, disks go away only while all nodes are linked, and wishes change only when they are
+     * back. An earlier wish can still change the list meanwhile. The old disks then return without
+     * a cut, because they and the new list could each have a majority: a limit of the manual too.
      */
     private Runnable mount(List<Integer> nodes, List<SimFolder> disks) {
       if (!hasOwnVolumes() || !cluster.isWhole()) {
         return () -> {};
       }
+      Set<List<NodeName>> before = lists();
       nodes.forEach(cluster::crash);
       for (int i = 0; i < nodes.size(); i++) {
         cluster.restart(nodes.get(i), cluster.nodes.get(nodes.get(i)).voters, disks.get(i));
       }
       calmUntilNanos = cluster.simulation.nowNanos() + CALM_NANOS;
       return () -> {
+        boolean hasChanged = hasFoundedAgain() && !before.equals(lists());
         nodes.forEach(cluster::crash);
         nodes.forEach(it -> cluster.restart(it, cluster.nodes.get(it).voters, volumes.get(it)));
-        cluster.after(cluster.random.nextLong(LATE_CUT.toMillis()), cluster.split(sides(nodes)));
+        if (!hasChanged) {
+          cluster.after(cluster.random.nextLong(LATE_CUT.toMillis()), cluster.split(sides(nodes)));
+        }
       };
+    }
+
+    private Set<List<NodeName>> lists() {
+      return statuses().stream().map(it -> it.change().list()).collect(Collectors.toSet());
     }
 
     private Runnable cloneMachine(int node, long refusedMillis) {
