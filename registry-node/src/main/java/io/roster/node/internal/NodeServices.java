@@ -143,7 +143,7 @@ public record NodeServices(
             options.longestLease());
     var registry =
         stops.push("registry", RegistryService.start(registryPorts, fleet.refs()::isWorker));
-    var own = stops.push("own session", new OwnSession(system.node().name(), registry));
+    var own = stops.push("own session", new OwnSession(system.node(), registry));
     var locks = LockHolders.of(system);
     return new NodeServices(
         ports, budget, listeners, types, names, handover, toolbox, fleet, meters, quorum, replica,

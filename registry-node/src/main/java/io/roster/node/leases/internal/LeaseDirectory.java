@@ -7,6 +7,8 @@ import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseSummary;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.ClaimHolder;
 import io.roster.node.names.internal.history.LeaseOwners;
 import java.util.Iterator;
 import java.util.Map;
@@ -62,6 +64,11 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   /** The lease that the owner of a name stands for. */
   public Optional<LeaseSummary> find(Pid owner) {
     return Optional.ofNullable(byProcess.get(owner));
+  }
+
+  public ClaimHolder holderOf(Claim claim) {
+    LeaseSummary lease = byProcess.get(claim.owner());
+    return lease == null ? ClaimHolder.ofProcess(claim) : lease.holder();
   }
 
   /** The leases whose keys sort behind this one, in order. */

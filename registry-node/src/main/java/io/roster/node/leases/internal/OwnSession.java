@@ -1,5 +1,6 @@
 package io.roster.node.leases.internal;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.patience.PatientTests;
 import io.roster.core.server.CallFailure;
@@ -11,6 +12,7 @@ import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.entry.RegistrySession;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,10 +37,11 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
   private volatile boolean isClosed;
   private volatile long busyUntilNanos;
 
-  public OwnSession(NodeName node, RegistryService registry) {
-    this.node = node;
+  public OwnSession(NodeId node, RegistryService registry) {
+    this.node = node.name();
     this.registry = registry;
-    session = new ClientRegistrySession(registry, List.of("*"), timers(), "", () -> false);
+    String address = LeaseOrigin.addressOf(node);
+    session = new ClientRegistrySession(registry, List.of("*"), timers(), address, () -> false);
     busyUntilNanos = ticker().nowNanos();
   }
 

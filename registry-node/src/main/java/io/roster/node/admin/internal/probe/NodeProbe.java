@@ -2,6 +2,7 @@ package io.roster.node.admin.internal.probe;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.core.internal.supervisor.DownSupervisors;
@@ -13,6 +14,8 @@ import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoredStates;
+import io.roster.node.leases.internal.message.LeaseSummary;
+import io.roster.node.names.internal.history.ClaimHolder;
 import io.roster.node.names.internal.start.StartGate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,8 +41,27 @@ public final class NodeProbe {
    */
   public static final String STORED = "/internal/stored";
 
-  /** {@code runsHere} is whether the process is alive on the node that lists it. */
-  public record Owner(String pid, String node, boolean runsHere) {}
+  /**
+   * The holder of a name.
+   *
+   * @param id stays the same when a lease changes its host
+   * @param node where the holder runs; empty for a program outside the cluster
+   * @param runsHere whether the holder runs on the node that lists it. For a program outside the
+   *     cluster, the host of its lease says so
+   * @param holder describes it
+   */
+  public record Owner(String id, String node, boolean runsHere, String holder) {
+
+    /** For a process. */
+    public Owner(String pid, String node, boolean runsHere) {
+      this(pid, node, runsHere, pid);
+    }
+
+    /** Its node, or else its description. */
+    public String place() {
+      return node.isEmpty() ? holder : node;
+    }
+  }
 
   /** {@code obstacle} is why the node is not ready, or empty. */
   public record Status(
@@ -91,8 +113,16 @@ public final class NodeProbe {
   }
 
   private Owner owner(Pid pid) {
-    boolean runsHere = pid.node().equals(parts.system().node()) && parts.system().isAlive(pid);
-    return new Owner(pid.toString(), pid.nodeName().value(), runsHere);
+    NodeId self = parts.system().node();
+    LeaseSummary lease = parts.services().registry().leases().find(pid).orElse(null);
+    if (lease == null) {
+      boolean runsHere = pid.node().equals(self) && parts.system().isAlive(pid);
+      return new Owner(pid.toString(), pid.nodeName().value(), runsHere);
+    }
+    ClaimHolder holder = lease.holder();
+    boolean runsHere =
+        holder.node().isEmpty() ? lease.host().equals(self) : lease.origin().isOf(self);
+    return new Owner("lease " + holder.lease(), holder.node(), runsHere, holder.describe());
   }
 
   private Status status() {

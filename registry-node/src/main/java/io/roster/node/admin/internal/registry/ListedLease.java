@@ -36,7 +36,7 @@ public record ListedLease(
         origin.holder(),
         origin.label(),
         origin.tokenName(),
-        origin.address(),
+        origin.ipAddress(),
         lease.host().name().value(),
         origin.openedMillis() == 0 ? -1 : Math.max(0, nowMillis - origin.openedMillis()),
         TimeUnit.NANOSECONDS.toMillis(lease.ttlNanos()),

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.message;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.node.names.internal.history.ClaimHolder;
 import java.util.List;
 
 /**
@@ -15,6 +16,10 @@ public record LeaseSummary(
   /** The label of its holder, or else its key. */
   public String label() {
     return origin.holder().isEmpty() ? key.shown() : origin.holder();
+  }
+
+  public ClaimHolder holder() {
+    return new ClaimHolder(origin.holder(), origin.node(), origin.ipAddress(), key.shown());
   }
 
   /** Follows the records of a node. It runs on the thread of the leases, and must not block. */

@@ -1,21 +1,32 @@
 package io.roster.node.admin.internal.probe;
 
 import static io.roster.node.common.internal.meters.DeadLetterCount.WORKERS_MAX;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.client.Lease;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.node.NodeMode;
 import io.roster.node.RosterNode;
+import io.roster.node.admin.internal.probe.NodeProbe.Owner;
 import io.roster.node.cli.internal.launch.ClusterLayout;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.leases.internal.RegistryService;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class NodeProbeIT {
@@ -64,6 +75,42 @@ class NodeProbeIT {
     } finally {
       System.clearProperty(NodeProbe.PROPERTY);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DEFAULT", "VOTERS"})
+  void a_lease_has_the_node_of_its_holder_and_one_id_on_any_host(NodeMode mode) throws Exception {
+    var patiently = await().atMost(Duration.ofMinutes(1));
+    System.setProperty(NodeProbe.PROPERTY, "true");
+    try (var a = mode.start(NodeOptions.loopback("a"));
+        var b = mode.join(a, NodeOptions.loopback("b"))) {
+      Lease own = b.lease(Duration.ofMinutes(5), "scheduler");
+      assertThat(own.register("inside", Map.of())).isTrue();
+      var opened =
+          RegistryService.of(b.system()).open(new Open(300_000, "billing"), "", "10.0.0.5");
+      String id = ((Opened) opened.join()).lease();
+      RegistryService.of(b.system())
+          .submit(new Acquire(id, "outside", false, Map.of(), 0, 0))
+          .join();
+      Map<String, Owner> before = patiently.until(() -> owners(a), it -> it.size() == 2);
+      assertThat(before.get("inside")).returns("b", Owner::node).returns(false, Owner::runsHere);
+      assertThat(owners(b).get("inside")).returns(true, Owner::runsHere);
+      Owner outside = requireNonNull(before.get("outside"));
+      assertThat(outside.place()).isEqualTo("billing at 10.0.0.5");
+
+      b.leave();
+
+      var adopted = new Owner(outside.id(), "", true, "billing at 10.0.0.5");
+      patiently.untilAsserted(() -> assertThat(owners(a)).isEqualTo(Map.of("outside", adopted)));
+    } finally {
+      System.clearProperty(NodeProbe.PROPERTY);
+    }
+  }
+
+  private static Map<String, Owner> owners(RosterNode node) {
+    return ClusterLayout.client(node.adminAddress().getPort())
+        .value(NodeProbe.SAMPLE, NodeProbe.Sample.class)
+        .changed();
   }
 
   private static void poison(RosterNode node, String id) {

@@ -67,7 +67,7 @@ record AppCensus(Duration at, Map<String, View> views) {
             .toList();
     return owners.isEmpty()
         || (owners.size() == views.size()
-            && owners.stream().map(Owner::pid).distinct().count() == 1
+            && owners.stream().map(Owner::id).distinct().count() == 1
             && owners.stream().anyMatch(Owner::runsHere));
   }
 
@@ -78,7 +78,8 @@ record AppCensus(Duration at, Map<String, View> views) {
         (node, view) -> {
           Owner owner = view.names().get(name);
           boolean isDead = owner != null && owner.node().equals(node) && !owner.runsHere();
-          text.add(node + ": " + (owner == null ? "none" : owner.pid()) + (isDead ? " dead" : ""));
+          text.add(
+              node + ": " + (owner == null ? "none" : owner.holder()) + (isDead ? " dead" : ""));
         });
     return text.toString();
   }
