@@ -66,8 +66,11 @@ public final class PrivateFiles {
     }
   }
 
-  /** An interrupt would close a {@code FileChannel}, and a node that stops still saves files. */
-  private static void sync(Path path) throws IOException {
+  /**
+   * Syncs a file or a folder. An interrupt would close a {@code FileChannel}, and a node that stops
+   * still saves files.
+   */
+  public static void sync(Path path) throws IOException {
     var mode = Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
     try (var channel = AsynchronousFileChannel.open(path, mode)) {
       channel.force(true);

@@ -1,6 +1,7 @@
 package io.roster.node.log.internal.file;
 
 import com.google.common.io.Closer;
+import io.roster.net.internal.PrivateFiles;
 import io.roster.node.log.internal.file.LogFolder.Handle;
 import java.io.Closeable;
 import java.io.IOException;
@@ -126,9 +127,7 @@ public final class DiskFolder implements LogFolder {
 
   private void syncDirectory(Path directory) throws IOException {
     if (isPosix) { // Windows cannot open a directory.
-      try (var channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
+      PrivateFiles.sync(directory);
     }
   }
 

@@ -58,8 +58,6 @@ final class LocalVoter {
   }
 
   void start() {
-    // MicroRaft warns of ordinary events, and only logs the exceptions of its own tasks.
-    Loggers.keepOnlyExceptions("io.microraft", LOG, LogLimit.everySeconds(10)::allows);
     review();
     known.onChange(() -> context.scheduler().execute(this::review));
   }
@@ -112,6 +110,8 @@ final class LocalVoter {
 
   private synchronized void wake() {
     if (running.isEmpty() && !isStopped) {
+      // MicroRaft warns of ordinary events, and only logs the exceptions of its own tasks.
+      Loggers.keepOnlyExceptions("io.microraft", LOG, LogLimit.everySeconds(10)::allows);
       var voter = new LogVoter(context, known, sender, announcer::accept);
       running = Optional.of(voter);
       voter.holdTime(holdsTime);

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The last status of each voter that is linked and not silent. */
 public final class PresentVoters {
@@ -80,6 +81,23 @@ public final class PresentVoters {
 
   public boolean has(VoterId id) {
     return of(id.name()).flatMap(Status::disk).filter(it -> it.id().equals(id)).isPresent();
+  }
+
+  Stream<VoterDisk> holders(Lineage log) {
+    return disks().stream().filter(it -> it.lineage().equals(log));
+  }
+
+  /** The voters with a log that is foreign to this one, unless most voters of the list have it. */
+  public List<VoterDisk> rivals(Lineage log) {
+    return disks().stream()
+        .filter(it -> it.lineage().isForeignTo(log))
+        .filter(_ -> 2 * holders(log).count() <= known.voters().size())
+        .toList();
+  }
+
+  /** Whether any of them reports trouble with its disk or its log. */
+  public boolean hasTrouble() {
+    return all().stream().anyMatch(it -> !it.trouble().isEmpty());
   }
 
   /**

@@ -87,7 +87,8 @@ public record SeatRules(VoterDisk own, PresentVoters present, VoterChange change
   public boolean needsNewId() {
     boolean isRemoved =
         own.isSeatedIn(own.lineage())
-            && holders(own.lineage())
+            && present
+                .holders(own.lineage())
                 .map(VoterDisk::committed)
                 .anyMatch(it -> it.index() > own.committed().index() && !it.has(own.id()));
     return isRemoved
@@ -99,27 +100,13 @@ public record SeatRules(VoterDisk own, PresentVoters present, VoterChange change
                         && own.hasRetired(it.lineage()));
   }
 
-  /** The voters with a foreign log, unless most voters of the list have this one. */
-  public List<VoterDisk> rivals() {
-    return present.disks().stream()
-        .filter(
-            it ->
-                it.lineage().isForeignTo(own.lineage())
-                    && 2 * holders(own.lineage()).count() <= change.list().size())
-        .toList();
-  }
-
   /** Whether a copy in memory yields to a foreign log. Of two rivals, only one does. */
   public boolean mustForget() {
     var byHolders =
-        Comparator.comparingLong((Lineage it) -> holders(it).count())
+        Comparator.comparingLong((Lineage it) -> present.holders(it).count())
             .thenComparingLong(Lineage::log);
     return !own.isDurable()
-        && rivals().stream()
+        && present.rivals(own.lineage()).stream()
             .anyMatch(it -> it.isDurable() || byHolders.compare(it.lineage(), own.lineage()) > 0);
-  }
-
-  private Stream<VoterDisk> holders(Lineage log) {
-    return present.disks().stream().filter(it -> it.lineage().equals(log));
   }
 }

@@ -54,7 +54,7 @@ public final class LogVoter {
   private volatile boolean isStopping;
   private volatile boolean holdsTime;
 
-  /** The announcer sends a status to all nodes. */
+  /** The announcer gives a status to {@code known}, and sends it to all nodes. */
   public LogVoter(
       VoterContext context, KnownLog known, LogMessage.Sender sender, Consumer<Status> announcer) {
     this.context = context;
@@ -178,6 +178,7 @@ public final class LogVoter {
     if (!divergence.isSet()) {
       var store = new VoterStore(context, watch);
       open = Optional.of(new OpenVoter(context, store, present, sender, this::turn));
+      announce(); // The node learns the stored list of voters from it, before any review.
     }
   }
 
@@ -195,7 +196,6 @@ public final class LogVoter {
 
   private void review() {
     Status own = status();
-    present.known.heard(context.self().name(), own);
     present.heard(context.self().name(), own);
     open.ifPresent(
         it -> doubt.review(own, present, it.founder.hasFounded(), context.scheduler().nowNanos()));

@@ -118,7 +118,8 @@ final class OpenVoter {
   }
 
   Status status(String diskTrouble, boolean givesWay, Optional<String> doubt) {
-    var rivals = rules().rivals().stream().map(it -> it.id().name()).toList();
+    var rivals =
+        present.rivals(store.snapshot().lineage()).stream().map(it -> it.id().name()).toList();
     String trouble =
         rivals.isEmpty() || context.folder().isEmpty()
             ? diskTrouble

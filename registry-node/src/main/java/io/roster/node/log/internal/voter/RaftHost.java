@@ -193,7 +193,8 @@ final class RaftHost {
   void review(SeatRules rules, VoterDistances distances, boolean givesWay, boolean holdsTime) {
     long now = context.scheduler().nowNanos();
     boolean lacksSoundMajority =
-        rules.present().summary(Optional.empty(), Optional.empty()).isStoppedByTrouble();
+        rules.present().hasTrouble()
+            && rules.present().summary(Optional.empty(), Optional.empty()).isStoppedByTrouble();
     timing.expectSlowDisks(
         lacksSoundMajority
             && rules.present().all().stream().anyMatch(it -> it.trouble().equals(DiskWatch.SLOW)));
