@@ -1,10 +1,9 @@
 package io.roster.net.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.base.Ascii;
 import io.roster.core.identity.Pid;
 import io.roster.net.codec.internal.collection.PackedMetadata;
+import io.roster.net.codec.internal.collection.Surrogates;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +82,7 @@ public sealed interface RegistryReply {
 
     /** A reason can quote user code, so it can be too long for a frame or have lone surrogates. */
     public static String sendable(String reason) {
-      return new String(Ascii.truncate(reason, DETAIL_CHARS_MAX, "…").getBytes(UTF_8), UTF_8);
+      return Surrogates.replaceLone(Ascii.truncate(reason, DETAIL_CHARS_MAX, "…"));
     }
   }
 

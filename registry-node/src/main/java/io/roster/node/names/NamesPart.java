@@ -62,6 +62,7 @@ final class NamesPart {
   private final PeerMessages peers;
   private final OwnerEvents events;
   private final Set<Runnable> awaitingLinks = ConcurrentHashMap.newKeySet();
+  private final LeaseInputs leases;
   private final OwnerExits exits;
   private final AtomicInteger leaseRegistrations = new AtomicInteger();
   private final Semaphore frameSlots = new Semaphore(QUEUED_FRAMES_MAX);
@@ -82,7 +83,8 @@ final class NamesPart {
     context.table.followLocks(LockOwners.of(system), options.loserGrace());
     history = new NameHistory(system, replica, context.membership);
     peers = new PeerMessages(context);
-    exits = new OwnerExits(context, table, engine, history);
+    leases = new LeaseInputs(part, this::fromLeases);
+    exits = new OwnerExits(context, table, engine, history, leases::hurry);
     requests = new RequestRouter(context, engine, peers, exits, options);
     conflicts = new NameConflicts(context, history, options.loserGrace());
     searchPart = Part.start(system, "lookups");
@@ -139,6 +141,17 @@ final class NamesPart {
 
   private void queue(NamesInput.Common input) {
     part.execute(() -> engine.handle(input));
+  }
+
+  private void fromLeases(NamesInput input) {
+    if (input instanceof NamesInput.Unreserve(Claim claim, var cause, var detail)) {
+      history.ended(claim, cause, detail);
+    }
+    if (input instanceof NamesInput.Common common) {
+      engine.handle(common);
+    } else {
+      table.tell(input);
+    }
   }
 
   private void flush() {
@@ -267,12 +280,12 @@ final class NamesPart {
 
     @Override
     public void send(NamesInput input) {
-      part.execute(() -> exits.reservations.handle(input));
+      part.execute(() -> leases.handle(input));
     }
 
     @Override
     public void afterEnds(Runnable task) {
-      part.execute(() -> exits.reservations.afterRemoval(task));
+      part.execute(() -> leases.afterRemoval(task));
     }
 
     @Override

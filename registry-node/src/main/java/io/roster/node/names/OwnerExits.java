@@ -12,18 +12,18 @@ import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.internal.engine.PacedTasks;
 import io.roster.node.names.internal.engine.TableEngine;
 import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.table.NameSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Releases the names of local processes that have exited. Lookups miss them at once.
@@ -39,10 +39,10 @@ final class OwnerExits implements ExitHook {
 
   private static final int NAMES_PER_STEP = 1_000;
 
-  /** Owners with more names than this are released one after the other. */
+  /** Owners with more names than this are released in steps. */
   private static final int FEW_NAMES = 16;
 
-  final EndedReservations reservations;
+  private final Consumer<ProcessName> hurryLease;
 
   private final NamesContext context;
   private final TableEngine table;
@@ -54,32 +54,26 @@ final class OwnerExits implements ExitHook {
   private final Map<Pid, ExitReason> delayed = new ConcurrentHashMap<>();
 
   /** Confined to the names thread. */
-  private final Deque<LargeExit> large = new ArrayDeque<>();
+  private final PacedTasks large;
 
   // Guarded by this.
   private final Deque<Pid> backlog = new ArrayDeque<>();
   private int queued;
 
-  private record LargeExit(Pid owner, Iterator<List<ProcessName>> steps) {}
-
-  OwnerExits(NamesContext context, TableEngine table, NameEngine engine, NameHistory history) {
+  /** {@code hurryLease} frees a name whose lease has ended. */
+  OwnerExits(
+      NamesContext context,
+      TableEngine table,
+      NameEngine engine,
+      NameHistory history,
+      Consumer<ProcessName> hurryLease) {
     this.context = context;
     this.table = table;
     this.engine = engine;
     this.history = history;
     locks = LockOwners.of(context.system);
-    reservations = new EndedReservations(context.part, this::fromLeases);
-  }
-
-  private void fromLeases(NamesInput input) {
-    if (input instanceof NamesInput.Unreserve(Claim claim, var cause, var detail)) {
-      history.ended(claim, cause, detail);
-    }
-    if (input instanceof NamesInput.Common common) {
-      engine.handle(common);
-    } else {
-      table.tell(input);
-    }
+    this.hurryLease = hurryLease;
+    large = new PacedTasks(context.part, NAMES_PER_STEP, Long.MAX_VALUE);
   }
 
   /**
@@ -141,33 +135,20 @@ final class OwnerExits implements ExitHook {
       return;
     }
     delayed.put(pid, reason);
-    large.add(
-        new LargeExit(
-            pid,
-            names.size() > NAMES_PER_STEP
-                ? Iterators.partition(names.stream().iterator(), NAMES_PER_STEP)
-                : Collections.emptyIterator()));
-    if (large.size() == 1) {
-      stepLarge();
+    if (names.size() > NAMES_PER_STEP) {
+      var batches = Iterators.partition(names.stream().iterator(), NAMES_PER_STEP);
+      for (int left = names.size(); left > NAMES_PER_STEP; left -= NAMES_PER_STEP) {
+        large.addBatch(NAMES_PER_STEP, () -> releaseSome(pid, reason, batches.next()));
+      }
     }
+    large.addBatch(NAMES_PER_STEP, () -> finishDelayed(pid)); // each owner takes a whole step
   }
 
-  /** A finished exit stays first until the next step, so that later ones wait for their turn. */
-  private void stepLarge() {
-    while (!large.isEmpty()) {
-      LargeExit next = large.getFirst();
-      ExitReason reason = delayed.get(next.owner);
-      if (reason != null) {
-        context.part.execute(this::stepLarge);
-        if (next.steps.hasNext()) {
-          releaseSome(next.owner, reason, next.steps.next());
-        } else {
-          delayed.remove(next.owner);
-          finish(next.owner, reason);
-        }
-        return;
-      }
-      large.removeFirst();
+  /** Does nothing if a request has finished the exit. */
+  private void finishDelayed(Pid pid) {
+    ExitReason reason = delayed.remove(pid);
+    if (reason != null) {
+      finish(pid, reason);
     }
   }
 
@@ -188,20 +169,18 @@ final class OwnerExits implements ExitHook {
 
   /** Passes an input to the engine, after the exits that it depends on. On the names thread. */
   void handleAfterExits(NamesInput.Common input) {
-    if (!delayed.isEmpty() || !reservations.isEmpty()) {
-      switch (input) {
-        case NamesInput.Register it -> hurry(it.name());
-        case NamesInput.Unregister it -> hurry(it.name());
-        case NamesInput.Received(_, NamesMessage.Verify(var all)) ->
-            all.forEach(it -> hurry(it.name()));
-        case NamesInput.Received(_, NamesMessage.Doubt it) -> hurry(it.claim().name());
-        case NamesInput.Received(_, NamesMessage.Contest(var all)) ->
-            all.forEach(it -> hurry(it.claim().name()));
-        case NamesInput.Received(_, NamesMessage.ConfirmNode _) -> {
-          return; // It asks about all exits so far, and the peer repeats it.
-        }
-        default -> {}
+    switch (input) {
+      case NamesInput.Register it -> hurry(it.name());
+      case NamesInput.Unregister it -> hurry(it.name());
+      case NamesInput.Received(_, NamesMessage.Verify(var all)) ->
+          all.forEach(it -> hurry(it.name()));
+      case NamesInput.Received(_, NamesMessage.Doubt it) -> hurry(it.claim().name());
+      case NamesInput.Received(_, NamesMessage.Contest(var all)) ->
+          all.forEach(it -> hurry(it.claim().name()));
+      case NamesInput.Received(_, NamesMessage.ConfirmNode _) when !delayed.isEmpty() -> {
+        return; // It asks about all exits so far, and the peer repeats it.
       }
+      default -> {}
     }
     engine.handle(input);
   }
@@ -210,7 +189,10 @@ final class OwnerExits implements ExitHook {
    * Releases the name now if its owner's exit or its lease's end is delayed. On the names thread.
    */
   void hurry(ProcessName name) {
-    reservations.hurry(name);
+    hurryLease.accept(name);
+    if (delayed.isEmpty()) {
+      return;
+    }
     Pid owner =
         context
             .replica
@@ -225,8 +207,7 @@ final class OwnerExits implements ExitHook {
     if (table.namesOf(owner).size() > NAMES_PER_STEP) {
       releaseSome(owner, reason, List.of(name));
     } else {
-      delayed.remove(owner);
-      finish(owner, reason);
+      finishDelayed(owner);
     }
   }
 }

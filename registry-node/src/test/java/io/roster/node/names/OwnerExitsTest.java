@@ -61,7 +61,8 @@ class OwnerExitsTest {
               context,
               new TableEngine(context, new InMemoryNameStore()),
               engine,
-              new NameHistory(system, context.replica, node.membership()));
+              new NameHistory(system, context.replica, node.membership()),
+              _ -> {});
       var any = new NamesMessage.Registered(new ProcessName("n"), new RegistrationId(node.id(), 1));
       var question = new NamesInput.Received(node.id(), new NamesMessage.ConfirmNode(1, any));
       int count = 2 * OwnerExits.QUEUED_MAX;

@@ -3,7 +3,7 @@ package io.roster.node.admin.picture;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import io.roster.core.internal.budget.ByteBudget;
-import io.roster.node.common.internal.Words;
+import io.roster.net.codec.internal.collection.Surrogates;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ final class Budgets {
 
   /** A label can be any text, and a frame cannot carry half of a surrogate pair. */
   static String shorten(String name) {
-    return Words.encodable(Ascii.truncate(name, NAME_MAX, "…"));
+    return Surrogates.replaceLone(Ascii.truncate(name, NAME_MAX, "…"));
   }
 
   void add(String node, BudgetStatus status, long nowMillis) {

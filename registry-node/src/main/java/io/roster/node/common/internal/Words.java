@@ -1,6 +1,5 @@
 package io.roster.node.common.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CaseFormat;
 import io.roster.core.internal.hook.Labelled;
@@ -28,11 +27,6 @@ public final class Words {
       return ofRecord(value);
     }
     return text.equals(Objects.toIdentityString(value)) ? Labelled.of(value) : text;
-  }
-
-  /** Replaces lone surrogates, which have no encoding. Cutting a text can leave one. */
-  public static String encodable(String text) {
-    return new String(text.getBytes(UTF_8), UTF_8);
   }
 
   private static String ofRecord(Object value) {

@@ -6,8 +6,8 @@ import com.google.common.collect.HashBiMap;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.codec.internal.collection.Surrogates;
 import io.roster.net.wire.RegistryReply;
-import io.roster.node.common.internal.Words;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -138,7 +138,7 @@ final class LeaseHomes {
           reason instanceof ExitReason.Shutdown(String text) && !text.isEmpty()
               ? text
               : "its process exited with " + reason;
-      String stored = Words.encodable(Ascii.truncate(why, REASON_CHARS_MAX, "…"));
+      String stored = Surrogates.replaceLone(Ascii.truncate(why, REASON_CHARS_MAX, "…"));
       parts
           .queue()
           .insist(new EndLease(key, EndCause.LOST, stored, Optional.of(pid)), () -> true, _ -> {});

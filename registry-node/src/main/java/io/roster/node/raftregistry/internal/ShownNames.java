@@ -5,6 +5,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.engine.PacedTasks;
 import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
@@ -27,9 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShownNames {
 
+  /** Telling the history and the listeners of an end takes longer than removing the row. */
+  static final int REPORTS_PER_STEP = 1_000;
+
   private final EngineParts parts;
   private final ClaimTable table;
-  private final PacedReports reports;
+  private final PacedTasks reports;
   private final Set<NodeId> hiddenNodes = new HashSet<>();
   private final Set<Pid> hiddenLeases = new HashSet<>();
 
@@ -41,7 +45,7 @@ final class ShownNames {
   ShownNames(EngineParts parts) {
     this.parts = parts;
     table = parts.replica().table;
-    reports = new PacedReports(parts.thread(), PacedReports.WAITING_MAX);
+    reports = new PacedTasks(parts.thread(), REPORTS_PER_STEP, PacedTasks.WAITING_MAX);
   }
 
   /** {@code cause} is null for a snapshot. */
@@ -122,7 +126,7 @@ final class ShownNames {
 
   /** The history knows the reason only during this task, unless it keeps the exit. */
   private void publishExit(NameSet names) {
-    if (names.size() > PacedReports.PER_STEP) {
+    if (names.size() > REPORTS_PER_STEP) {
       parts.effects().accept(new NamesEffect.KeepExit());
       names.stream().forEach(this::publishGone);
     } else {

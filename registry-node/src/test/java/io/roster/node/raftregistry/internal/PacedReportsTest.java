@@ -2,7 +2,6 @@ package io.roster.node.raftregistry.internal;
 
 import static io.roster.node.raftregistry.internal.EngineRig.OTHER;
 import static io.roster.node.raftregistry.internal.EngineRig.SELF;
-import static io.roster.node.raftregistry.internal.PacedReports.PER_STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
@@ -14,6 +13,7 @@ import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesEffect.Publish;
+import io.roster.node.names.internal.engine.PacedTasks;
 import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.EndLease;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.EndTenure;
@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Many names end with one change. The tests count the reports before the thread's next task. */
 class PacedReportsTest {
+  private static final int PER_STEP = ShownNames.REPORTS_PER_STEP;
 
   private static final List<ProcessName> NAMES =
       IntStream.range(0, 4 * PER_STEP).mapToObj(i -> new ProcessName("n" + (10_000 + i))).toList();
@@ -177,7 +178,7 @@ class PacedReportsTest {
 
   @Test
   void reports_beyond_the_limit_do_not_wait() {
-    var reports = new PacedReports(rig, 10);
+    var reports = new PacedTasks(rig, PER_STEP, 10);
     var done = new ArrayList<ProcessName>();
 
     NAMES.forEach(it -> reports.add(it, () -> done.add(it)));

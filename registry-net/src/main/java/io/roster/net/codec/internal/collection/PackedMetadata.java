@@ -1,6 +1,6 @@
 package io.roster.net.codec.internal.collection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.roster.net.codec.internal.collection.Surrogates.replaceLone;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
@@ -9,11 +9,11 @@ import com.google.common.collect.AbstractIterator;
 import java.io.Serializable;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +46,24 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
    * still replicate them, and one such name must not fail the lists of all clients.
    */
   public static Map<String, String> copyOf(Map<String, String> metadata) {
+    PackedMetadata packed = pack(sorted(metadata));
+    if (packed.size == metadata.size() && !Surrogates.areIn(packed.texts)) {
+      return packed;
+    }
+    // In the order of the original keys, so that all nodes keep the same of two that become equal.
+    var encodable = new TreeMap<String, String>();
+    sorted(metadata).forEach((key, value) -> encodable.put(replaceLone(key), replaceLone(value)));
+    return pack(encodable);
+  }
+
+  /** In natural order, also if {@code metadata} has a comparator. */
+  private static SortedMap<String, String> sorted(Map<String, String> metadata) {
     var sorted = new TreeMap<String, String>();
     sorted.putAll(metadata);
-    if (metadata.keySet().stream().anyMatch(PackedMetadata::hasSurrogate)) {
-      var original = new ArrayList<>(sorted.entrySet());
-      sorted = new TreeMap<>();
-      for (var entry : original) {
-        sorted.put(encodable(entry.getKey()), entry.getValue());
-      }
-    }
+    return sorted;
+  }
+
+  private static PackedMetadata pack(SortedMap<String, String> sorted) {
     if (sorted.size() > Collisions.SAME_MAX) {
       var counts = new HashMap<Integer, Integer>();
       sorted
@@ -62,7 +71,7 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
           .removeIf(key -> counts.merge(key.hashCode(), 1, Integer::sum) > Collisions.SAME_MAX);
     }
     var texts = new StringBuilder();
-    sorted.forEach((key, value) -> append(append(texts, key), encodable(value)));
+    sorted.forEach((key, value) -> append(append(texts, key), value));
     return new PackedMetadata(texts.toString(), sorted.size());
   }
 
@@ -70,23 +79,10 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
   public static boolean keepsAllKeys(Map<String, String> metadata) {
     return metadata.size() <= Collisions.SAME_MAX
         || metadata.keySet().stream()
-            .collect(groupingBy(key -> encodable(key).hashCode(), counting()))
+            .collect(groupingBy(key -> replaceLone(key).hashCode(), counting()))
             .values()
             .stream()
             .allMatch(count -> count <= Collisions.SAME_MAX);
-  }
-
-  private static String encodable(String text) {
-    return hasSurrogate(text) ? new String(text.getBytes(UTF_8), UTF_8) : text;
-  }
-
-  private static boolean hasSurrogate(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static StringBuilder append(StringBuilder texts, String text) {

@@ -2,7 +2,7 @@ package io.roster.node.common.internal.meters;
 
 import io.micrometer.core.instrument.Counter;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.common.internal.Words;
+import io.roster.net.codec.internal.collection.Surrogates;
 import io.roster.node.common.internal.meters.NotableIds.Busy;
 import io.roster.node.common.internal.meters.NotableIds.Failing;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class TypeMeters {
 
   private static Failing failing(TopIds.Counted id, long failedCalls, long failures) {
     // Cutting a long error can split a surrogate pair, which a frame cannot carry.
-    String error = Words.encodable(id.error());
+    String error = Surrogates.replaceLone(id.error());
     return new Failing(id.worker().value(), failedCalls, failures, error, id.errorMillis());
   }
 }

@@ -3,8 +3,8 @@ package io.roster.node.fleet.internal.mail;
 import static java.util.Comparator.comparing;
 
 import com.google.common.base.Ascii;
+import io.roster.net.codec.internal.collection.Surrogates;
 import io.roster.net.internal.mail.Packed;
-import io.roster.node.common.internal.Words;
 import io.roster.node.fleet.internal.mail.IndexedList.Index;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +47,7 @@ public record DeadLetter(
 
   /** Shortens a reason, and replaces a surrogate without its partner, which cannot be encoded. */
   public static String storable(String reason) {
-    return Words.encodable(Ascii.truncate(reason, REASON_CHARS_MAX, "…"));
+    return Surrogates.replaceLone(Ascii.truncate(reason, REASON_CHARS_MAX, "…"));
   }
 
   /** The time for which its timer was set, which is part of {@link StoredTimer#messageId}. */

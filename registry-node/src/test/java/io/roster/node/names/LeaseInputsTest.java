@@ -21,12 +21,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A lease with 4,000 names has just ended. */
-class EndedReservationsTest {
+class LeaseInputsTest {
   private static final NodeId NODE = new NodeId(new NodeName("a"), 1);
 
   private final Queue<Runnable> thread = new ArrayDeque<>();
   private final List<NamesInput> table = new ArrayList<>();
-  private final EndedReservations reservations = new EndedReservations(thread::add, table::add);
+  private final LeaseInputs reservations = new LeaseInputs(thread::add, table::add);
   private final List<NamesInput.Unreserve> ends =
       IntStream.range(0, 4_000).mapToObj(it -> end("n" + it, OwnerEnd.EXPIRED)).toList();
 
@@ -49,24 +49,49 @@ class EndedReservationsTest {
     thread.add(() -> sizes.add(table.size()));
     reservations.afterRemoval(() -> sizes.add(table.size()));
 
-    while (!thread.isEmpty()) {
-      thread.remove().run();
-    }
+    runTasks();
 
     assertThat(sizes).containsExactly(1_000, 4_000);
     assertThat(table).isEqualTo(ends);
   }
 
   @Test
-  void a_lock_a_release_and_a_requested_name_do_not_wait() {
-    var lock = end(Claim.LOCK_PREFIX + "job", OwnerEnd.EXPIRED);
+  void a_release_and_a_requested_name_do_not_wait() {
     var release = end("other", OwnerEnd.RELEASED);
 
-    reservations.handle(lock);
     reservations.handle(release);
     reservations.hurry(ends.getLast().reservation().name());
 
-    assertThat(table).endsWith(lock, release, ends.getLast());
+    assertThat(table).endsWith(release, ends.getLast());
+  }
+
+  @Test
+  void a_close_does_not_wait_for_leases_that_end_after_it() {
+    var sizes = new ArrayList<Integer>();
+    reservations.afterRemoval(() -> sizes.add(table.size()));
+    IntStream.range(0, 4_000).forEach(it -> reservations.handle(end("m" + it, OwnerEnd.EXPIRED)));
+
+    runTasks();
+
+    assertThat(sizes).containsExactly(4_000);
+  }
+
+  @Test
+  void ended_locks_go_first_and_in_steps_too() {
+    for (int i = 0; i < 4_000; i++) {
+      reservations.handle(end(Claim.LOCK_PREFIX + i, OwnerEnd.EXPIRED));
+    }
+
+    thread.remove().run();
+
+    assertThat(table).hasSize(1_000);
+    assertThat(table.subList(500, 1_000)).doesNotContainAnyElementsOf(ends);
+  }
+
+  private void runTasks() {
+    while (!thread.isEmpty()) {
+      thread.remove().run();
+    }
   }
 
   @Test
