@@ -39,6 +39,7 @@ bit margin;
 
 typedef Voter {
   byte silent;    /* ticks until it grants again */
+  bool marked;    /* its folder had the mark of a first start when this run began */
   byte knows;     /* the newest list that it has seen */
   byte lists[2];  /* ticks until it omits n */
   bool granted[2] /* n's open round */
@@ -60,7 +61,7 @@ byte i, j, spare; /* 0 between steps */
 #define isChecked (n == 0)
 
 /* While the list stays, the voters are interchangeable, so sorting them only saves states. */
-#define rank(v) ((((voter[v].silent * 16 + voter[v].lists[0]) * 16 + voter[v].lists[1]) * 2 \
+#define rank(v) (((((voter[v].silent * 2 + voter[v].marked) * 16 + voter[v].lists[0]) * 16 + voter[v].lists[1]) * 2 \
                   + voter[v].granted[0]) * 2 + voter[v].granted[1])
 #define swap(f) spare = voter[j].f; voter[j].f = voter[j + 1].f; voter[j + 1].f = spare
 inline sortVoters() {
@@ -68,7 +69,7 @@ inline sortVoters() {
     j = i % 2;
     if
     :: plan == STAYS && rank(j) > rank(j + 1) ->
-       swap(silent); swap(lists[0]); swap(lists[1]); swap(granted[0]); swap(granted[1])
+       swap(silent); swap(marked); swap(lists[0]); swap(lists[1]); swap(granted[0]); swap(granted[1])
     :: else
     fi
   }
@@ -97,6 +98,7 @@ inline grant(v) {
   isOpen[n] && !voter[v].granted[n] && !voter[v].silent && v < size(polled[n]) &&
   (voter[v].knows == polled[n] || WITHOUT_SAME_LIST) ->
   voter[v].granted[n] = true;
+  voter[v].marked = voter[v].marked && WITHOUT_DELETING_MARK; /* only saves states */
   voter[v].lists[n] = EXPIRY;
   omissions[n] = omissions[n] + (voter[v].lists[other] == 0);
   sortVoters()
@@ -115,8 +117,32 @@ inline acceptRound() {
   assert(!(REACH && hasOmitted[n] && tenure[other] > GRACE && polled[n] == 2))
 }
 
+/* The launcher marks the folders once. Until a voter's silence ends, it has granted nothing. */
+inline markFolders() {
+  for (i : 0 .. VOTERS - 1) { voter[i].marked = true; voter[i].silent = EXPIRY }
+  i = 0
+}
+
+/* The code also waits until all voters have founded a first log together. That is no proof, as WITHOUT_MARK shows:
+ * voters that have all lost their disks do the same, while a node that they cannot reach still runs its owners. */
+#define allAreEmpty (voter[0].silent && voter[1].silent && voter[2].silent)
+
+inline skipSilence(v) {
+  voter[v].silent && voter[v].marked ->
+  voter[v].silent = 0;
+  sortVoters()
+}
+
+inline foundWithoutMarks() {
+  WITHOUT_MARK && allAreEmpty ->
+  for (i : 0 .. VOTERS - 1) { voter[i].silent = 0 }
+  sortVoters()
+}
+
+/* With or without its disk. The run that ends has deleted the mark. */
 inline restartVoter(v) {
   plan == STAYS && !voter[v].silent ->
+  voter[v].marked = voter[v].marked && WITHOUT_DELETING_MARK;
   voter[v].lists[0] = 0;
   voter[v].lists[1] = 0;
   voter[v].silent = (WITHOUT_SILENCE -> 0 : EXPIRY);
@@ -171,8 +197,8 @@ proctype Node(bit n) {
 
 init {
   if
-  :: d_step { plan = STAYS; margin = 0 }
-  :: d_step { plan = STAYS; margin = 1 }
+  :: d_step { plan = STAYS; margin = 0; markFolders() }
+  :: d_step { plan = STAYS; margin = 1; markFolders() }
   :: d_step { plan = GROWS; margin = 0 }
   :: d_step { plan = SHRINKS; margin = 0 }
   fi;
@@ -183,6 +209,10 @@ init {
   :: d_step { learn(0) }
   :: d_step { learn(1) }
   :: d_step { learn(2) }
+  :: d_step { skipSilence(0) }
+  :: d_step { skipSilence(1) }
+  :: d_step { skipSilence(2) }
+  :: d_step { foundWithoutMarks() }
   :: d_step { restartVoter(0) }
   :: d_step { restartVoter(1) }
   :: d_step { restartVoter(2) }

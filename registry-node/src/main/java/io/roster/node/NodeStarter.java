@@ -108,7 +108,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             modules.provided(),
             InstantSource.system(),
             new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
-            options.dataDirectory().map(it -> new DiskFolder(it.resolve("log-" + options.name()))));
+            options.dataDirectory().map(it -> DiskFolder.ofNode(it, options.name().value())));
     var services = NodeServices.start(ports, modules, options, stops);
     gossipSetup.protect(services.quorum()::list);
     Handover handover = services.handover();

@@ -10,6 +10,7 @@ import io.roster.bench.load.LiveHeap;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.load.ServerProcesses;
 import io.roster.bench.zookeeper.ZooKeeperMember;
+import io.roster.node.log.internal.file.FirstStartMark;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.Place;
@@ -137,9 +138,9 @@ final class NamesCluster implements AutoCloseable {
    * Starts one of the three nodes of a quorum, with further arguments for {@link NamesNode#main}.
    */
   LoadNode addVoter(String... more) throws IOException, InterruptedException {
-    var voter =
-        Stream.of(
-            "voters=%1$s-1,%1$s-2,%1$s-3".formatted(title), "data=" + data().resolve(nextName()));
+    Path folder = data().resolve(nextName());
+    FirstStartMark.put(folder, nextName());
+    var voter = Stream.of("voters=%1$s-1,%1$s-2,%1$s-3".formatted(title), "data=" + folder);
     return addNode(Place.HERE, Stream.concat(voter, Stream.of(more)).toArray(String[]::new));
   }
 

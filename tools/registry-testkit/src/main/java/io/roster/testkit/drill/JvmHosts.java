@@ -2,12 +2,17 @@ package io.roster.testkit.drill;
 
 import com.google.common.collect.Lists;
 import io.roster.node.config.HostPort;
+import io.roster.node.log.internal.file.FirstStartMark;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.internal.LocalNodes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -16,6 +21,9 @@ public abstract class JvmHosts implements DrillHosts {
 
   private final int size;
   private final LocalNodes nodes;
+
+  /** The nodes that have had a data directory. */
+  private final Set<String> launched = ConcurrentHashMap.newKeySet();
 
   protected JvmHosts(int size, Path logs) {
     this.size = size;
@@ -61,9 +69,21 @@ public abstract class JvmHosts implements DrillHosts {
             "--unencrypted");
     arguments.addAll(more);
     if (more.stream().anyMatch(it -> it.startsWith("--quorum="))) {
-      arguments.add("--data-dir=" + nodes.jvms().dataDirectory("n" + number));
+      arguments.add("--data-dir=" + dataDirectory("n" + number));
     }
     return nodes.launch("n" + number, arguments);
+  }
+
+  private Path dataDirectory(String node) {
+    Path folder = nodes.jvms().dataDirectory(node);
+    try {
+      if (launched.add(node)) {
+        FirstStartMark.put(folder, node);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return folder;
   }
 
   @Override

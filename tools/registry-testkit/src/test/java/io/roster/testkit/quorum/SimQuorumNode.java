@@ -132,6 +132,7 @@ final class SimQuorumNode {
     tenure = new Host<>(new TenureMachine(id, voters, now), quorumThread, this::performForTenure);
     if (!voters.isEmpty()) {
       log.orElseThrow().part().onVoters(list -> tenure.send(new TenureInput.Voters(list)));
+      log.orElseThrow().part().onNewCluster(() -> tenure.send(new TenureInput.NewCluster()));
       tenure.send(new TenureInput.Start());
     }
   }

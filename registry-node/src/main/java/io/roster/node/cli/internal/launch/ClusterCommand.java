@@ -97,6 +97,7 @@ public final class ClusterCommand implements RosterCommand {
     var all = List.of("*");
     String token =
         HttpTokens.issue(folder.resolve(TOKENS), "cluster", List.of(Verb.values()), all, all);
+    layout.markAsNew(folder);
     try (var network = layout.openNetwork()) {
       var runner =
           new ClusterRunner(

@@ -9,6 +9,7 @@ import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.DefaultCluster;
 import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.config.HostPort;
+import io.roster.node.log.internal.file.FirstStartMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,6 +80,15 @@ public record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
 
   public String addresses(Port port) {
     return nodes().stream().map(node -> node.address(port)).collect(joining(","));
+  }
+
+  /** Lets the voters start sooner. Call it once, for a new folder, before any node has run. */
+  public void markAsNew(Path data) throws IOException {
+    if (hasQuorum) {
+      for (String name : names()) {
+        FirstStartMark.put(data.resolve(name), name);
+      }
+    }
   }
 
   /** The flags of {@code roster node} that make it a member of this cluster. */

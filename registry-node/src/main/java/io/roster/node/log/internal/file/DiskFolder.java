@@ -37,6 +37,11 @@ public final class DiskFolder implements LogFolder {
     this.isPosix = folder.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
+  /** The folder {@code log-NAME} of a data directory. */
+  public static DiskFolder ofNode(Path dataDirectory, String node) {
+    return new DiskFolder(dataDirectory.resolve("log-" + node));
+  }
+
   @Override
   public Closeable lock() throws IOException {
     if (!exists("lock")) {

@@ -1,6 +1,8 @@
 package io.roster.node.log.internal.host;
 
 import io.roster.core.internal.log.Loggers;
+import io.roster.node.log.internal.file.FirstStartMark;
+import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.file.SeenFile;
 import io.roster.node.log.internal.message.LogMessage.Seen;
 import io.roster.node.log.internal.protocol.KnownLog;
@@ -28,7 +30,22 @@ final class LogMemory {
     this.context = context;
     file = context.folder().map(it -> new SeenFile(it, context.cluster()));
     stored = file.flatMap(this::read).orElse(Seen.NONE);
-    known = new KnownLog(context.self().name(), context.wish(), stored);
+    boolean isFirstStart = context.folder().filter(this::takeMark).isPresent();
+    known = new KnownLog(context.self().name(), context.wish(), stored, isFirstStart);
+  }
+
+  private boolean takeMark(LogFolder folder) {
+    try {
+      return FirstStartMark.take(folder);
+    } catch (IOException e) {
+      LOG.warn(
+          "{}: ignores {}/{}: {}",
+          context.self(),
+          folder.path(),
+          FirstStartMark.NAME,
+          e.toString());
+      return false;
+    }
   }
 
   private Optional<Seen> read(SeenFile from) {

@@ -17,6 +17,7 @@ import io.roster.node.log.internal.LogState;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogView;
 import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.log.internal.file.FirstStartMark;
 import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Batch;
@@ -29,6 +30,7 @@ import io.roster.node.log.internal.message.LogMessage.Ping;
 import io.roster.node.log.internal.message.LogMessage.Pong;
 import io.roster.node.log.internal.message.LogMessage.Seen;
 import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.protocol.KnownLog;
 import io.roster.node.log.internal.protocol.LogClient;
 import io.roster.node.log.internal.voter.LogVoter;
@@ -75,6 +77,7 @@ public final class LogPart {
   private final KnownLog known;
   private final LocalVoter voter;
   private final LogInbox clientInbox;
+  private final CompletableFuture<Boolean> newCluster = new CompletableFuture<>();
   private long ledNanos;
   private long agreedNanos;
   private long warnedNanos;
@@ -138,6 +141,15 @@ public final class LogPart {
   /** Passes on the voters that count, now and after each change. The listener must not block. */
   public void onVoters(Consumer<List<NodeName>> listener) {
     known.onChange(() -> listener.accept(known.voters()));
+  }
+
+  /**
+   * Runs the listener once it is certain that no earlier run of this node has promised anything.
+   * The {@link FirstStartMark} says so. In case a script has put that back after the loss of a
+   * disk, all voters must also have founded a first log together. The listener must not block.
+   */
+  public void onNewCluster(Runnable listener) {
+    var _ = newCluster.thenRun(listener);
   }
 
   /** The list of voters stays while any linked node has another wish. */
@@ -271,6 +283,9 @@ public final class LogPart {
   private void announce(LogMessage news) {
     if (news instanceof Status status) {
       known.heard(context.self().name(), status);
+      if (known.isFirstStart && status.disk().filter(VoterDisk::hasFoundedWithAll).isPresent()) {
+        newCluster.complete(true);
+      }
     }
     clientInbox.offer(0, () -> client.receive(context.self(), news));
     ByteString bytes = LogCodec.encode(news);

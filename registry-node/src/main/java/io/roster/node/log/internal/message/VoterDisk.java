@@ -32,6 +32,14 @@ public record VoterDisk(
     return lineage.equals(log) && committed.has(id);
   }
 
+  /** Whether this disk has founded a first log, together with all other voters of its list. */
+  public boolean hasFoundedWithAll() {
+    return lineage.ids().size() == 1
+        && committed.index() == 1
+        && committed.has(id)
+        && committed.voting().stream().noneMatch(it -> it.equals(VoterId.placeholder(it.name())));
+  }
+
   public boolean hasRetired(Lineage log) {
     return retired.contains(log.log());
   }

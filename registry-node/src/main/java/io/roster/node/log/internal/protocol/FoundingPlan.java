@@ -61,6 +61,13 @@ public record FoundingPlan(
     return hasUnreadDisk || !replaced.isEmpty();
   }
 
+  /** Whether all voters of the list are there, and none knows an earlier log. */
+  public boolean isFirstWithAll() {
+    return !isAgain()
+        && founders.size() == voters.size()
+        && founders.stream().allMatch(it -> voters.contains(it.id().name()));
+  }
+
   public VoterId chair() {
     return founders.getFirst().id();
   }

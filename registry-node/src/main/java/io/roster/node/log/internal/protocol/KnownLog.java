@@ -17,6 +17,11 @@ import java.util.Set;
 public final class KnownLog {
   public final List<NodeName> wish;
 
+  /**
+   * Whether the launcher has declared that the cluster is new, and that this node has never run.
+   */
+  public final boolean isFirstStart;
+
   private final NodeName self;
 
   /** The logs of the linked voters, also of those that are not wished. */
@@ -27,7 +32,8 @@ public final class KnownLog {
   private volatile Set<NodeName> dissenters = Set.of();
   private Runnable onChange = () -> {};
 
-  public KnownLog(NodeName self, List<NodeName> wish, Seen remembered) {
+  public KnownLog(NodeName self, List<NodeName> wish, Seen remembered, boolean isFirstStart) {
+    this.isFirstStart = isFirstStart;
     this.self = self;
     this.wish = wish;
     seen = remembered;

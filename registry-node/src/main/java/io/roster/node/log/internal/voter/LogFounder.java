@@ -116,6 +116,10 @@ final class LogFounder {
     }
     if (plan.filter(this::isUnsure).isPresent()) {
       unsureNanos = now;
+    } else if (present.known.isFirstStart
+        && plan.filter(FoundingPlan::isFirstWithAll).isPresent()) {
+      invite(plan.orElseThrow()); // No voter is late, and no node can remember a log.
+      return;
     }
     if (now - unsureNanos >= DELAY_NANOS || now - sinceNanos >= FIRST_DELAY_NANOS_MAX) {
       plan.ifPresent(this::invite);

@@ -11,6 +11,9 @@ public sealed interface TenureInput {
   /** The list of the newest log that this node has seen. */
   record Voters(List<NodeName> names) implements TenureInput {}
 
+  /** No earlier run of this node has granted a lease, so it need not be silent. */
+  record NewCluster() implements TenureInput {}
+
   record LinkUp(NodeId peer) implements TenureInput {}
 
   record LinkDown(NodeId peer) implements TenureInput {}

@@ -27,6 +27,14 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
   private static final long HELLO_NANOS = 2_000_000_000L;
 
   /**
+   * The voters of a new cluster end their silence a moment apart, so the first one gets no reply.
+   * It polls more often for up to a second.
+   */
+  private static final long HURRY_NANOS = 1_000_000_000L;
+
+  private static final long HURRIED_RENEW_NANOS = RENEW_NANOS / 10;
+
+  /**
    * A node that sends so many digests of its names, about one a second, but no Hello, has no quorum
    * option. A timeout would also blame a node whose link is stuck.
    */
@@ -53,6 +61,7 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
   private long untilNanos = NEVER;
 
   private long renewNanos;
+  private long hurryUntilNanos = Long.MIN_VALUE;
   private long helloNanos;
   private SortedSet<NodeName> disagreeing = ImmutableSortedSet.of();
   private TenureStatus published = TenureStatus.alone(false);
@@ -81,6 +90,11 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     switch (input) {
       case TenureInput.Start() -> {}
       case TenureInput.Voters(var names) -> countBy(ImmutableSortedSet.copyOf(names), nowNanos);
+      case TenureInput.NewCluster() -> {
+        voter.endSilence(nowNanos);
+        renewNanos = nowNanos;
+        hurryUntilNanos = nowNanos + HURRY_NANOS;
+      }
       case TenureInput.LinkUp(var peer) -> {
         linked.putIfAbsent(peer, (long) DIGESTS_WITHOUT_HELLO);
         effects.add(new TenureEffect.Send(peer, new QuorumMessage.Hello(wish)));
@@ -106,7 +120,8 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
       sendToAll(new QuorumMessage.Hello(wish));
     }
     if (nowNanos >= renewNanos) {
-      renewNanos = nowNanos + RENEW_NANOS;
+      boolean hurries = phase == Phase.WAITING && nowNanos < hurryUntilNanos;
+      renewNanos = nowNanos + (hurries ? HURRIED_RENEW_NANOS : RENEW_NANOS);
       findDisagreeing();
       // A voter that is ready must grant too, because a rolling restart then stops the next one.
       if (!isLeaving && !(voters.contains(self.name()) && voter.isSilent(nowNanos))) {

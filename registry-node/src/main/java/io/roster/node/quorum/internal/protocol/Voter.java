@@ -12,13 +12,17 @@ final class Voter {
   private static final long EXPIRY_NANOS = TenureTiming.EXPIRY.toNanos();
 
   /** An earlier run of this node may have granted leases, which it cannot list. */
-  private final long silentUntilNanos;
+  private long silentUntilNanos;
 
   private final Map<NodeId, Long> expiryNanos = new LinkedHashMap<>();
   private Set<NodeId> holders = Set.of();
 
   Voter(long nowNanos) {
     silentUntilNanos = nowNanos + EXPIRY_NANOS;
+  }
+
+  void endSilence(long nowNanos) {
+    silentUntilNanos = Math.min(silentUntilNanos, nowNanos);
   }
 
   boolean isSilent(long nowNanos) {

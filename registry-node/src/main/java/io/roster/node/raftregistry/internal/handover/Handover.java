@@ -36,6 +36,7 @@ import io.roster.node.names.internal.engine.TableEngine;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.node.quorum.wire.HandoverCodec;
 import io.roster.node.quorum.wire.VoterFrame;
 import io.roster.node.raftregistry.internal.LogVersion;
@@ -61,6 +62,7 @@ public final class Handover implements NameEngine {
   private final NamesContext context;
   private final TableEngine table;
   private final Tenure configured;
+  private final long startNanos;
   private final PeerStages peers = new PeerStages();
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
   private volatile HandoverStage stage;
@@ -83,6 +85,7 @@ public final class Handover implements NameEngine {
     this.table = table;
     this.setup = setup;
     configured = Tenure.of(context.system);
+    startNanos = context.part.nowNanos();
     stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
     if (!configured.isEnabled() && setup.folder.filter(LogFile::retire).isPresent()) {
       LOG.warn(
@@ -328,8 +331,12 @@ public final class Handover implements NameEngine {
     }
     LogSide log = requireNonNull(side);
     boolean holds = held != null && context.part.nowNanos() < held.untilNanos();
-    // A voter is silent after its start, so it has met the others before it holds the quorum.
-    boolean mayBegin = holds && configured.list().contains(context.system.node().name());
+    // A node that still decides names alone announces no stage, and its first digest takes a while.
+    boolean hasMetOthers =
+        peers.areAllHeard()
+            || context.part.nowNanos() - startNanos >= TenureTiming.EXPIRY.toNanos();
+    boolean mayBegin =
+        holds && hasMetOthers && configured.list().contains(context.system.node().name());
     peers.forgetGone(it -> held == null || held.otherHolders().contains(it));
     if (stage == EMPTY && hasLogBegun()) {
       enter(AWAITS_LOG);

@@ -72,6 +72,7 @@ final class LogSide {
             new RaftRegistry.Setup(system.node(), HybridClock.system(), NameBudget.of(system), log),
             new NameEngine.Ports(thread, names.replica, effects));
     requireNonNull(logPart).onVoters(list -> quorum.send(new TenureInput.Voters(list)));
+    requireNonNull(logPart).onNewCluster(() -> quorum.send(new TenureInput.NewCluster()));
     var _ =
         tenure.onChange(() -> requireNonNull(logPart).setDissenters(tenure.status().disagreeing()));
     SickNodes sick = SickNodes.of(system);

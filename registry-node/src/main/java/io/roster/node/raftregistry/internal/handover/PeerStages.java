@@ -36,6 +36,10 @@ final class PeerStages {
     return areHeard(members);
   }
 
+  boolean areAllHeard() {
+    return areHeard(members) && areHeard(linked);
+  }
+
   private boolean areHeard(Set<NodeId> nodes) {
     return nodes.stream().allMatch(it -> stages.containsKey(it) || older.contains(it));
   }

@@ -24,6 +24,19 @@ class PeerStagesTest {
   }
 
   @Test
+  void a_member_or_a_linked_node_may_decide_alone_until_it_has_announced_its_stage() {
+    var other = new NodeId(new NodeName("other"), 1);
+    peers.members.add(A);
+    assertThat(peers.areAllHeard()).isFalse();
+
+    peers.heard(A, HandoverStage.EMPTY);
+    assertThat(peers.areAllHeard()).isTrue();
+
+    peers.linked.add(other);
+    assertThat(peers.areAllHeard()).isFalse();
+  }
+
+  @Test
   void a_silent_peer_delays_a_start_only_until_a_voter_has_the_quorum() {
     peers.linked.add(new NodeId(new NodeName("silent"), 1));
     assertThat(peers.maySkipImport(true, true)).isTrue();

@@ -60,6 +60,7 @@ final class AppCluster implements AutoCloseable {
     tokens = this.logs.resolve("http-tokens.jsonl");
     Files.deleteIfExists(tokens);
     token = HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of("*"));
+    layout.markAsNew(data);
     network = layout.openNetwork();
   }
 
