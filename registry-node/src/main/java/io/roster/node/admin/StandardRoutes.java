@@ -54,8 +54,7 @@ final class StandardRoutes {
         "/members",
         request -> ListedMembers.page(view.members(), peerCommits.get(), log.get(), request));
     routes.get("/verdict", _ -> view.verdict());
-    routes.get("/names/{name}", byName(view::name, "no such name: "));
-    routes.get("/names/{name}/process", byName(view::process, "no process of this node is named "));
+    routes.get("/names/{name}/process", request -> process(view, request.segment("name")));
     routes.get("/workers", request -> workers(view, request, failures));
     var moves = new ListPager<>(MoveRow.class, MoveRow::name);
     routes.get("/moves", request -> moves.answerInOrder(request, view.moves()));
@@ -108,12 +107,10 @@ final class StandardRoutes {
     return readiness.ready() ? readiness : new AdminRoutes.Answer(503, readiness);
   }
 
-  private static <R> AdminRoutes.Handler byName(
-      Function<String, Optional<R>> lookup, String missing) {
-    return request -> {
-      String name = request.segment("name");
-      Optional<R> row = lookup.apply(name);
-      return row.isPresent() ? row.get() : AdminRoutes.Answer.notFound(missing + name);
-    };
+  private static Object process(NodeView view, String name) {
+    Optional<NodeView.ProcessRow> row = view.process(name);
+    return row.isPresent()
+        ? row.get()
+        : AdminRoutes.Answer.notFound("no process of this node is named " + name);
   }
 }

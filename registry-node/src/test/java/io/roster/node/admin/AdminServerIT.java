@@ -54,7 +54,8 @@ class AdminServerIT {
   @Test
   void answers_are_json_with_the_components_of_the_records() throws IOException {
     assertThat(get("/members")).contains("200 OK", "application/json", "\"viewsAgree\":true");
-    assertThat(get("/names/orders%2F%C3%A9t%C3%A9")).contains("200 OK", "\"pid\":\"<a#1.7>\"");
+    assertThat(get("/names/orders%2F%C3%A9t%C3%A9/process"))
+        .contains("200 OK", "\"pid\":\"<a#1.7>\"");
   }
 
   /** A node whose heap is full of names has no room for a copy of them. */
@@ -83,7 +84,8 @@ class AdminServerIT {
 
   @Test
   void an_absent_name_is_404_and_says_so() throws IOException {
-    assertThat(get("/names/none")).contains("404", "{\"error\":\"no such name: none\"}");
+    assertThat(get("/names/none/process"))
+        .contains("404", "{\"error\":\"no process of this node is named none\"}");
   }
 
   @Test

@@ -22,7 +22,7 @@ final class FixedNodeView implements NodeView {
 
   @Override
   public Optional<ProcessRow> process(String name) {
-    return Optional.empty();
+    return name(name).map(it -> new ProcessRow(it.pid(), name, "", "", 0, 0));
   }
 
   @Override

@@ -107,7 +107,7 @@ public final class HttpPort implements AutoCloseable {
     ticker = system.ticker();
     this.registry = registry;
     routes.addAll(messages.routes());
-    routes.addAll(new LookupRoutes(registry.directory(), tokens).routes());
+    routes.addAll(new LookupRoutes(registry.directory(), registry.leases(), tokens).routes());
     routes.add(new PrometheusRoute(registry.directory(), this::sinceReady, grace).route());
     routes.addAll(
         new LeaseRoutes(registry, new JsonMessages(Map.of(), MessageTypes.standard())).routes());

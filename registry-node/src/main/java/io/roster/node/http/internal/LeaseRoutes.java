@@ -4,6 +4,7 @@ import static io.javalin.http.HandlerType.DELETE;
 import static io.javalin.http.HandlerType.POST;
 import static io.javalin.http.HandlerType.PUT;
 
+import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.Acquire;
@@ -98,11 +99,21 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
     return lease;
   }
 
+  /** The pid of a lease would name its host. Labels and addresses are only for operators. */
+  private String describe(Pid owner) {
+    return registry
+        .leases()
+        .find(owner)
+        .map(it -> it.origin().node())
+        .map(node -> node.isEmpty() ? "the lease of a client" : "a lease of node " + node)
+        .orElse(owner.toString());
+  }
+
   private void submit(PortRequest request, RegistryRequest.OfLease change) throws IOException {
     respond(request, registry.submit(change).join());
   }
 
-  private static void respond(PortRequest request, RegistryReply reply) throws IOException {
+  private void respond(PortRequest request, RegistryReply reply) throws IOException {
     request.respond(
         200,
         switch (reply) {
@@ -112,7 +123,7 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
               Map.of("fencingToken", Long.toString(granted.token()));
           case RegistryReply.Done _ -> Map.of();
           case RegistryReply.Taken taken ->
-              throw Code.TAKEN.because("it is owned by " + taken.owner());
+              throw Code.TAKEN.because("it is owned by " + describe(taken.owner()));
           case RegistryReply.Failed failed -> throw HttpFailure.of(failed);
           default -> throw new IllegalStateException("invariant: a lease does not reply " + reply);
         });

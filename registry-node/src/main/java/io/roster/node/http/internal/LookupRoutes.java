@@ -11,6 +11,7 @@ import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.http.internal.HttpFailure.Code;
 import io.roster.node.http.internal.HttpToken.Verb;
+import io.roster.node.leases.internal.LeaseDirectory;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.NameFeed;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Finds and watches the names that a token allows, and lists groups. */
-record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
+record LookupRoutes(NameDirectory directory, LeaseDirectory leases, HttpTokens tokens) {
 
   private static final int PAGE_MAX = 1_000;
   private static final String WATCH = "/v1/watch";
@@ -30,15 +31,13 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
   /** Only a write shows that the reader of a watch has gone. */
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
 
-  private record Name(String name, String owner, String node, Map<String, String> metadata) {
-    static Name of(RegistryReply.Entry entry) {
-      return new Name(
-          entry.name(),
-          entry.owner().toString(),
-          entry.owner().nodeName().value(),
-          entry.metadata());
-    }
-  }
+  /** For a lease, {@code node} is its host. A holder outside the cluster has no node. */
+  private record Name(
+      String name,
+      String owner,
+      String node,
+      @Nullable String holderNode,
+      Map<String, String> metadata) {}
 
   private record Page(List<Name> names, @Nullable String next) {}
 
@@ -64,7 +63,7 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
                     request.token().stems(),
                     request.query("after", ""),
                     limit + 1));
-    List<Name> names = found.stream().limit(limit).map(Name::of).toList();
+    List<Name> names = found.stream().limit(limit).map(this::name).toList();
     request.respond(200, new Page(names, found.size() > limit ? names.getLast().name() : null));
   }
 
@@ -79,8 +78,19 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
         (consistent.equals("true")
                 ? PortRequest.valid(() -> directory.currentName(name))
                 : directory.name(name))
-            .map(Name::of)
+            .map(this::name)
             .orElseThrow(() -> Code.NO_SUCH_NAME.because("no such name: " + name)));
+  }
+
+  private Name name(RegistryReply.Entry entry) {
+    String node = entry.owner().nodeName().value();
+    String holderNode = leases.find(entry.owner()).map(it -> it.origin().node()).orElse(node);
+    return new Name(
+        entry.name(),
+        entry.owner().toString(),
+        node,
+        Strings.emptyToNull(holderNode),
+        entry.metadata());
   }
 
   private void group(PortRequest request) throws IOException {
@@ -156,12 +166,12 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
     return (RegistryReply.Changes) reply;
   }
 
-  private static String events(RegistryReply.Changes changes, boolean wasSynced) {
+  private String events(RegistryReply.Changes changes, boolean wasSynced) {
     var text = new StringBuilder();
     changes
         .unregistered()
         .forEach(name -> text.append(event("unregistered", Map.of("name", name))));
-    changes.registered().forEach(entry -> text.append(event("registered", Name.of(entry))));
+    changes.registered().forEach(entry -> text.append(event("registered", name(entry))));
     if (changes.isSynced() && !wasSynced) {
       text.append(event("synced", Map.of()));
     }

@@ -47,7 +47,7 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   /** {@code onAdded} gets each change of the number of leases. */
   LeaseDirectory(NodeId self, IntConsumer onAdded, LeaseOwners owners) {
     this.owners = owners;
-    owners.follow(process -> find(process).map(LeaseSummary::label));
+    owners.follow(process -> find(process).map(LeaseSummary::holder));
     this.onAdded = onAdded;
     this.self = self;
   }
@@ -74,6 +74,11 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   /** The leases whose keys sort behind this one, in order. */
   public Iterator<LeaseSummary> after(String key) {
     return byKey.tailMap(key, false).values().iterator();
+  }
+
+  /** The node that has this directory. */
+  public NodeId self() {
+    return self;
   }
 
   public int count() {
@@ -117,7 +122,7 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   public void ended(End end) {
     LeaseSummary lease = byKey.remove(end.key().shown());
     if (lease != null) {
-      lease.processes().forEach(it -> owners.ended(it, lease.label()));
+      lease.processes().forEach(it -> owners.ended(it, lease.holder()));
       lease.processes().forEach(byProcess::remove);
       hosted.addAndGet(-oneIfHosted(lease));
       ends.incrementAndGet(end.cause());

@@ -80,7 +80,7 @@ export function openLease(key, holder) {
     if (lease.state) return { facts: [['State', lease.state], ['Key', key]] };
     const facts = [
       lease.label && ['Label', lease.label], lease.tokenName && ['Token name', lease.tokenName], lease.address && ['Address', lease.address],
-      ['Node', lease.node], ['Age', duration(lease.ageMs)], ['Time to live', duration(lease.ttlMs)], ['Key', key],
+      ['Holder runs', lease.holderNode ? `on ${lease.holderNode}` : 'outside the cluster'], ['Host', lease.node], ['Age', duration(lease.ageMs)], ['Time to live', duration(lease.ttlMs)], ['Key', key],
       ['Names', lease.names.join('\n') || 'none'], ['Locks', lease.locks.join('\n') || 'none'],
     ];
     const consequence = 'Its names and locks become free at once. The holder learns of that at its next renewal, so it may still be working when another takes its lock. It can open a new lease.';

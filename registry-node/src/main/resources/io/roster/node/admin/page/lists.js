@@ -1,4 +1,4 @@
-import { WORKER_STATES, ask, byId, cluster, duration, element, fill, follow, link, linked, number, time } from './shared.js';
+import { WORKER_STATES, ask, byId, cluster, duration, element, fill, follow, link, linked, number, registryDoubt, time } from './shared.js';
 import { openLease, openWorker } from './details.js';
 
 const ROWS_MAX = 100, MEMBERS_MS = 1500;
@@ -14,7 +14,7 @@ const LISTS = {
   [STORED]: ['workers', 'name', 'type', 'node', 'status', 'lastFailure:last failure'],
   Members: ['members', 'name', 'state', 'linked', 'inArbiter:in Hazelcast', 'weight', 'gossip:address', 'incarnation'],
   Checks: ['doctor', 'name:check', 'ok', 'detail'],
-  [NAMES]: ['names', 'name', 'node', 'pid:owner', 'epoch', 'metadata'],
+  [NAMES]: ['names', 'name', 'holder', 'holderNode:node', 'holderAddress:address', 'epoch', 'metadata'],
   Moves: ['moves', 'name:worker', 'from', 'to', 'phase', 'tookMs:took ms'],
   Conflicts: ['conflicts', 'name', 'winner', 'losers', 'resolver', 'epoch', 'atMs:at'],
   'Kept states': ['kept-states', 'worker', 'id:kept state', 'node:written on', 'sinceMs:writer started', 'bytes'],
@@ -22,8 +22,8 @@ const LISTS = {
   Links: ['nodes', 'node', 'route', 'protocol'],
   Groups: ['groups', 'scope', 'group', 'members', 'local'],
   Topics: ['topics', 'topic', 'subscribers:subscribers on this node'],
-  Locks: ['locks', 'lock', 'holder', 'lease', 'node', 'token', 'waiting'],
-  [LEASES]: ['leases', 'key', 'holder', 'address', 'node', 'ageMs:age', 'ttlMs:time to live', 'owned:names and locks'],
+  Locks: ['locks', 'lock', 'holder', 'lease', 'holderNode:node', 'holderAddress:address', 'token', 'waiting'],
+  [LEASES]: ['leases', 'key', 'holder', 'holderNode:node', 'address', 'node:host', 'ageMs:age', 'ttlMs:time to live', 'owned:names and locks'],
   Functions: ['functions', 'function', 'argument', 'result'],
   'Process types': ['process-types', 'type', 'argument'],
   Processes: ['processes?limit=50000', 'pid:process', 'name', 'kind', 'status', 'mailbox', 'handled'],
@@ -86,7 +86,8 @@ async function load(opened) {
   if (!path) return;
   try {
     const body = await (SEARCHED.includes(title) ? searchAll(opened, path) : ask(path + query(title)));
-    Object.assign(opened, { rows: body.members ?? body, note: `loaded at ${time(Date.now())}` });
+    const doubt = TABS.Registry.includes(title) && registryDoubt();
+    Object.assign(opened, { rows: body.members ?? body, note: `loaded at ${time(Date.now())}${doubt ? `, ${doubt.short}` : ''}` });
   } catch (problem) {
     opened.note = `cannot be loaded: ${problem.message}`;
   }

@@ -1,5 +1,5 @@
 import { ask, byId, cluster, element, fill, linkTo, linked, nodeColour, number, time } from './shared.js';
-import { drawRegistry, loadRegistry, registryFacts } from './registry.js';
+import { countFact, drawRegistry, loadRegistry, registryFacts } from './registry.js';
 import { drawSides } from './sides.js';
 import { drawRing } from './ring.js';
 import { drawHistory } from './history.js';
@@ -78,7 +78,7 @@ function drawStore() {
   const { store, quorum, log, names } = cluster;
   const stored = number(Object.values(store.states.ids).reduce((sum, count) => sum + count, 0));
   const facts = [
-    ...names === undefined ? [] : [['Names', number(names)]], ...registryFacts(),
+    ...names === undefined ? [] : [countFact('Names', names)], ...registryFacts(),
     ...quorum?.enabled ? quorumFacts(quorum) : [], ...log ? logFacts(log) : [],
     ...store.health ? databaseFacts(store, stored) : cluster.hasWorkers ? memoryFacts(store, stored) : [],
   ];

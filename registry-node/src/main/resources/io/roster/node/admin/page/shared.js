@@ -29,6 +29,15 @@ export const colour = name => getComputedStyle(document.documentElement).getProp
 export const own = (object, key) => (Object.hasOwn(object, key) ? object[key] : undefined);
 export const isUp = node => !['DEAD', 'CUT_OFF', 'LEFT'].includes(node.state);
 
+/** Why this node's names, locks and leases may not be those of the cluster, or nothing. */
+export function registryDoubt() {
+  if (cluster.quorum?.enabled) {
+    return cluster.quorum.held ? undefined : { isStale: true, short: 'may be outdated or incomplete', long: `Node ${cluster.node} has no quorum, so it cannot know who holds what. A name or lock that it lacks may have a holder, and one that it shows may have another.` };
+  }
+  return [...cluster.nodes.values()].some(node => node.state === 'CUT_OFF')
+    ? { short: 'this side', long: `Node ${cluster.node} knows only this side of the split. The nodes that are cut off may have other holders.` } : undefined;
+}
+
 /** Names come from users, so text enters the page only as text nodes. */
 export function element(tag, properties = {}, ...children) {
   const created = Object.assign(document.createElement(tag), properties);

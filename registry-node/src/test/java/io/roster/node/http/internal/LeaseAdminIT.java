@@ -92,8 +92,8 @@ class LeaseAdminIT {
     }
 
     assertThat(run("leases --where locks=report"))
-        .containsPattern(key + " nightly 127.0.0.1 a \\d+ \\w+ 60 min w, x, y and 1 more report");
-    assertThat(run("locks")).containsPattern("report a lease \\d+ nightly " + key);
+        .containsPattern(key + " nightly 127.0.0.1 - a \\d+ \\w+ 60 min w, x, y and 1 more report");
+    assertThat(run("locks")).containsPattern("report - lease \\d+ nightly at 127.0.0.1 " + key);
     assertThat(
             run("leases --json")
                 + run("leases end " + id)

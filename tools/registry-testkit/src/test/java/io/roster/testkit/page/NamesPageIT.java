@@ -79,7 +79,7 @@ class NamesPageIT {
 
       page.fill("#filter", "billing");
       assertThat(page.locator("#table td"))
-          .containsText(new String[] {"zone/", "a", owner.toString(), "address: billing:8443"});
+          .containsText(new String[] {"zone/", owner.toString(), "a", "address: billing:8443"});
       assertThat(page.locator("td.metadata")).containsText(MARKUP + ": " + MARKUP);
       assertThat(page.locator("img[src=x]")).hasCount(0);
       page.screenshot(

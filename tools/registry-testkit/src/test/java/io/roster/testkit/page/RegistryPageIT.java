@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,32 @@ class RegistryPageIT {
     }
   }
 
+  @Test
+  void a_node_without_the_quorum_marks_what_it_cannot_know(@TempDir Path folder) throws Exception {
+    var options = NodeOptions.loopback("a").withAdminToken(TOKEN).withQuorum("a", "b");
+    try (var a = RosterNode.builder(options).start();
+        var b =
+            RosterNode.start(
+                NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withQuorum("a", "b"));
+        var playwright = Chromium.playwright()) {
+      var _ =
+          b.elect("scheduler", Map.of(), Duration.ofHours(1), _ -> new CountDownLatch(1).await());
+      page = Chromium.open(playwright, folder, List.of("chromium"));
+      page.navigate("http://" + HostPort.of(a.adminAddress()) + "/#token=" + TOKEN);
+      assertThat(page.locator("#names td"))
+          .containsText(new String[] {"scheduler", "election of b", "b"});
+      assertThat(page.locator("#registry-doubt")).isHidden();
+
+      b.crash();
+
+      assertThat(page.locator("#registry-doubt")).containsText("Node a has no quorum");
+      assertThat(page.locator("#locks .note")).hasText("may be outdated or incomplete");
+      assertThat(page.locator("#store")).containsText("Locksunknown");
+      assertThat(page.locator("#leases td.warn")).containsText("b (");
+      photograph(page, "registry-minority");
+    }
+  }
+
   private void showsHolderAsText() {
     var opened = (Opened) registry.open(new Open(3_600_000, MARKUP), "jobs", "192.0.2.7").join();
     var _ =
@@ -71,7 +98,7 @@ class RegistryPageIT {
             registry.submit(new Acquire(opened.lease(), "leader", true, Map.of(), 0, 0)).join();
 
     assertThat(page.locator("#locks td"))
-        .hasText(new String[] {"leader", MARKUP, "a", Long.toString(lock.token()), "–"});
+        .hasText(new String[] {"leader", MARKUP, "192.0.2.7", Long.toString(lock.token()), "–"});
     assertThat(page.locator("#names td")).containsText(new String[] {MARKUP, MARKUP, MARKUP});
     assertThat(page.locator("#leases td"))
         .containsText(new String[] {MARKUP, "192.0.2.7", "60 min", "lock leader"});
@@ -105,6 +132,7 @@ class RegistryPageIT {
     assertThat(page.locator("#outcome")).hasText("The lease has ended.");
     assertThat(page.locator("#locks .empty")).isVisible();
     assertThat(page.locator("#changes")).containsText(MARKUP + " ended by an operator");
-    assertThat(page.locator("#changes")).containsText("leader on a: its lease ended: an operator");
+    assertThat(page.locator("#changes"))
+        .containsText("leader of " + MARKUP + " at 192.0.2.7: its lease ended: an operator");
   }
 }

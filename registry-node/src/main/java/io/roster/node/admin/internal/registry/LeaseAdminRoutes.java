@@ -3,6 +3,7 @@ package io.roster.node.admin.internal.registry;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Iterators;
+import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
@@ -50,9 +51,10 @@ public record LeaseAdminRoutes(RegistryService registry) {
             .namesOf(leases.stream().map(LeaseSummary::key).toList())
             .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
+    NodeId self = registry.leases().self();
     long now = System.currentTimeMillis();
     return leases.stream()
-        .map(it -> ListedLease.of(it, names.getOrDefault(it.key(), List.of()), namesMax, now))
+        .map(it -> ListedLease.of(it, names.getOrDefault(it.key(), List.of()), namesMax, now, self))
         .toList();
   }
 

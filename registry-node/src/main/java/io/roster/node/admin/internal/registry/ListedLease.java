@@ -1,5 +1,6 @@
 package io.roster.node.admin.internal.registry;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
@@ -12,12 +13,17 @@ import java.util.concurrent.TimeUnit;
  *
  * @param key a hash of the secret id
  * @param holder the label, else the token's name, else the address
+ * @param holderNode the node whose code has opened it, or empty
+ * @param heldHere whether that is the present run of the node that lists it
+ * @param node its host
  * @param ageMs -1 if an older node has opened the lease
  * @param owned the number of its names and locks, of which the lists may have only the first
  */
 public record ListedLease(
     String key,
     String holder,
+    String holderNode,
+    boolean heldHere,
     String label,
     String tokenName,
     String address,
@@ -28,12 +34,15 @@ public record ListedLease(
     List<String> names,
     List<String> locks) {
 
-  static ListedLease of(LeaseSummary lease, List<ProcessName> owned, int namesMax, long nowMillis) {
+  static ListedLease of(
+      LeaseSummary lease, List<ProcessName> owned, int namesMax, long nowMillis, NodeId self) {
     LeaseOrigin origin = lease.origin();
     List<ProcessName> first = owned.stream().limit(namesMax).sorted().toList();
     return new ListedLease(
         lease.key().shown(),
         origin.holder(),
+        origin.node(),
+        origin.isOf(self),
         origin.label(),
         origin.tokenName(),
         origin.ipAddress(),

@@ -4,9 +4,11 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes;
+import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.admin.NodeView.ProcessRow;
 import io.roster.node.admin.internal.health.LiveView;
@@ -19,6 +21,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** HTTP routes that list the global names and a node's processes. Both can be millions. */
@@ -31,6 +34,7 @@ public record ProcessRoutes(LiveView view) {
 
   public void install(AdminRoutes routes) {
     routes.get("/names", this::names);
+    routes.get("/names/{name}", this::name);
     routes.get("/processes", this::processes);
   }
 
@@ -40,9 +44,19 @@ public record ProcessRoutes(LiveView view) {
         query.prefix().startsWith(Claim.LOCK_PREFIX)
             ? Collections.emptyIterator()
             : view.parts().services().replica().claims(query.prefix(), query.after());
-    Iterator<ListedName> rows = Iterators.transform(claims, ListedName::of);
+    Iterator<ListedName> rows = Iterators.transform(claims, this::row);
     return new ListPager<>(ListedName.class, ListedName::name)
         .answerSorted(request, Iterators.filter(rows, row -> row.contains(query.text())));
+  }
+
+  private Object name(Request request) {
+    var name = new ProcessName(request.segment("name"));
+    Optional<Claim> claim = view.parts().services().registry().directory().claim(name);
+    return claim.isPresent() ? row(claim.get()) : Answer.notFound("no such name: " + name);
+  }
+
+  private ListedName row(Claim claim) {
+    return ListedName.of(claim, view.parts().services().registry().leases());
   }
 
   private Object processes(Request request) {

@@ -52,7 +52,8 @@ final class RegistryChanges
    *
    * @param kind name, lock or lease
    * @param cause null unless an owner has ended. The verb does not depend on it
-   * @param node of the owner that has ended
+   * @param node of the owner that has ended; for a lease, its last host
+   * @param holder describes that owner if it is a lease
    */
   record Change(
       long atMs,
@@ -62,16 +63,18 @@ final class RegistryChanges
       String detail,
       @Nullable OwnerEnd cause,
       String node,
+      String holder,
       String reason,
       String remedy) {
     Change(long atMs, String kind, String subject, String verb, String detail) {
-      this(atMs, kind, subject, verb, detail, null, "", "", "");
+      this(atMs, kind, subject, verb, detail, null, "", "", "", "");
     }
 
     Change because(OwnerNote end) {
       String host = end.grant().pid().nodeName().value();
+      String holder = end.grant().isLease() ? end.grant().claimHolder().describe() : "";
       return new Change(
-          atMs, kind, subject, verb, detail, end.cause(), host, end.reason(), end.remedy());
+          atMs, kind, subject, verb, detail, end.cause(), host, holder, end.reason(), end.remedy());
     }
   }
 
@@ -187,20 +190,25 @@ final class RegistryChanges
 
   private String by(Pid owner) {
     Optional<LeaseSummary> lease = leases.find(owner);
-    return lease.isPresent() ? "by " + lease.get().label() : "on " + owner.nodeName();
+    return lease.isPresent() ? "by " + lease.get().holder().describe() : "on " + owner.nodeName();
   }
 
   @Override
   public void added(LeaseSummary lease) {
     // A node receives older leases when it joins.
     if (lease.origin().openedMillis() >= startMillis) {
-      add("lease", lease.label(), "opened", "on " + lease.host().name());
+      String node = lease.origin().node();
+      add("lease", lease.label(), "opened", node.isEmpty() ? "outside the cluster" : "on " + node);
     }
   }
 
   @Override
   public void moved(LeaseSummary lease) {
-    add("lease", lease.label(), "moved", "to " + lease.host().name());
+    add(
+        "lease",
+        lease.label(),
+        "changed its host",
+        "to " + lease.host().name() + ", with the same holder");
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.ClaimHolder;
 import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.turns.LineHost;
@@ -43,8 +44,14 @@ public final class RegistryOverview {
       List<ListedLease> leases,
       List<RegistryChanges.Change> changes) {}
 
-  /** {@code holder} and {@code lease} are as in {@link ListedLock}. */
-  record HeldName(String name, String holder, String lease, Map<String, String> metadata) {}
+  /** The holder is as in {@link ListedLock}. */
+  record HeldName(
+      String name,
+      String holder,
+      String holderNode,
+      String holderAddress,
+      String lease,
+      Map<String, String> metadata) {}
 
   public RegistryOverview(NodeParts parts, ClusterHistory history) {
     registry = parts.services().registry();
@@ -84,13 +91,13 @@ public final class RegistryOverview {
   }
 
   private HeldName row(Claim claim) {
-    var lease = registry.leases().find(claim.owner());
+    ClaimHolder holder = registry.leases().holderOf(claim);
     return new HeldName(
         claim.name().value(),
-        lease
-            .map(it -> it.origin().holder())
-            .orElseGet(() -> "process on " + claim.owner().nodeName()),
-        lease.map(it -> it.key().shown()).orElse(""),
+        holder.lease().isEmpty() ? "process on " + holder.node() : holder.name(),
+        holder.node(),
+        holder.address(),
+        holder.lease(),
         new TreeMap<>(claim.metadata()));
   }
 }

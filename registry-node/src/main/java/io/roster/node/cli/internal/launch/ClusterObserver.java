@@ -38,6 +38,9 @@ final class ClusterObserver {
   /** A quorum frees a lost node's names only when its lease has run out. */
   private static final Duration TAKEOVER = TenureTiming.EXPIRY.plus(REACTION);
 
+  /** A report waits for the end of a lease that is no longer than this, as of an election. */
+  private static final Duration LEASE_WAIT_MAX = Duration.ofSeconds(30);
+
   private final ClusterLayout layout;
   private final ClusterRunner runner;
 
@@ -67,6 +70,10 @@ final class ClusterObserver {
       boolean isLate = now - start > SETTLE_MAX.toNanos();
       if (isLate || now - settled > REACTION.toNanos()) {
         Map<String, NodeHoldings> after = holdings(shape, problems);
+        if (!isLate && awaitsExpiry(shape, after)) {
+          settled = now;
+          continue;
+        }
         List<HistoryReport.Owner> ends =
             ends(shape).stream()
                 .filter(
@@ -88,16 +95,30 @@ final class ClusterObserver {
 
   private Map<String, NodeHoldings> holdings(Shape shape, List<String> problems) {
     var all = new HashMap<String, NodeHoldings>();
-    for (String node : shape.sides().stream().flatMap(List::stream).toList()) {
-      try {
-        all.put(node, NodeHoldings.read(node, admin(node)));
-      } catch (CommandFailure e) {
-        problems.add(node + " does not list its names: " + e.getMessage());
+    boolean hasMajority = layout.hasQuorum() && shape.sides().stream().anyMatch(this::isMajority);
+    for (List<String> side : shape.sides()) {
+      for (String node : side) {
+        try {
+          var read = NodeHoldings.read(node, admin(node));
+          all.put(node, hasMajority && !isMajority(side) ? read.withoutLeases() : read);
+        } catch (CommandFailure e) {
+          problems.add(node + " does not list its names: " + e.getMessage());
+        }
       }
     }
     lastRead.keySet().retainAll(shape.paused());
     lastRead.putAll(all);
     return all;
+  }
+
+  private boolean awaitsExpiry(Shape shape, Map<String, NodeHoldings> holdings) {
+    return shape.sides().stream()
+        .filter(side -> !layout.hasQuorum() || isMajority(side))
+        .anyMatch(
+            side ->
+                holdings
+                    .getOrDefault(side.getFirst(), NodeHoldings.NONE)
+                    .awaitsExpiry(side, LEASE_WAIT_MAX));
   }
 
   /** The owners of lost names, as each side remembers them. */

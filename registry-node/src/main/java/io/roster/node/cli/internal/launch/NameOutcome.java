@@ -3,9 +3,13 @@ package io.roster.node.cli.internal.launch;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.gson.annotations.SerializedName;
 import io.roster.node.admin.NodeView.ConflictRow;
+import io.roster.node.cli.internal.launch.NodeHoldings.Leased;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.history.HistoryReport;
 import io.roster.node.names.internal.history.OwnerEnd;
@@ -20,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * What a fault did to a name or lock. The components are JSON keys.
  *
- * @param from the nodes of its former owners, or of a conflict's losers
- * @param to the nodes of its owners, or of a conflict's winner
+ * @param from where its former holders ran, or a conflict's losers: on nodes, or as clients
+ * @param to where its holders run, or a conflict's winner
  * @param reason why the former owner has ended, or empty
  */
 record NameOutcome(
@@ -60,7 +64,7 @@ record NameOutcome(
   private static final Comparator<NameOutcome> ORDER =
       Comparator.comparing(NameOutcome::outcome).thenComparing(NameOutcome::name);
 
-  private record Owner(String node, String id) {}
+  private record Owner(String place, String id, boolean isLease) {}
 
   /** Compares the holdings by node. {@code after} lacks the nodes that are down or paused. */
   static List<NameOutcome> between(
@@ -78,14 +82,16 @@ record NameOutcome(
         .distinct()
         .flatMap(
             name -> {
-              if (conflicts.containsKey(name)) {
-                return Stream.of(conflict(name, conflicts.get(name)));
-              }
-              boolean isLeased = after.values().stream().anyMatch(it -> it.leased().contains(name));
               List<Owner> from = former.get(name);
-              List<Owner> to = withoutFormerHosts(present.get(name), from);
-              return kind(from, to, paused, isLeased)
-                  .map(it -> of(name, it, nodes(from), nodes(to)))
+              List<Owner> to = present.get(name);
+              if (conflicts.containsKey(name)) {
+                return Stream.of(
+                    from.stream().anyMatch(Owner::isLease)
+                        ? conflictOfLeases(name, from, to)
+                        : conflict(name, conflicts.get(name)));
+              }
+              return kind(from, to, paused, isLeased(name, after))
+                  .map(it -> of(name, it, places(from), places(to)))
                   .stream();
             })
         .sorted(ORDER)
@@ -110,7 +116,7 @@ record NameOutcome(
       } else if (known != null
           && known.outcome != Kind.DUPLICATED
           && known.reason.isEmpty()
-          && known.from.contains(end.node())) {
+          && known.from.contains(end.place())) {
         byName.put(key, known.because(known.outcome, end));
       }
     }
@@ -132,29 +138,24 @@ record NameOutcome(
 
   private static Optional<Kind> kind(
       List<Owner> from, List<Owner> to, Set<String> paused, boolean isLeased) {
-    if (count(to) > 1) {
+    if (to.size() > 1) {
       return Optional.of(Kind.DUPLICATED);
-    } else if (!to.isEmpty() && from.containsAll(to) && count(from) == 1) {
+    } else if (!to.isEmpty() && from.containsAll(to) && from.size() == 1) {
       return Optional.empty();
     } else if (from.isEmpty()) {
       return Optional.of(Kind.REGISTERED);
     } else if (!to.isEmpty()) {
-      return Optional.of(nodes(from).equals(nodes(to)) ? Kind.RESTARTED : Kind.MOVED);
+      return Optional.of(places(from).equals(places(to)) ? Kind.RESTARTED : Kind.MOVED);
     } else if (isLeased) {
       return Optional.of(Kind.LEASED);
     }
-    return Optional.of(nodes(from).stream().anyMatch(paused::contains) ? Kind.PAUSED : Kind.ENDED);
+    return Optional.of(places(from).stream().anyMatch(paused::contains) ? Kind.PAUSED : Kind.ENDED);
   }
 
-  /** A node that is cut off still lists the names of a lease that has moved away. */
-  private static List<Owner> withoutFormerHosts(List<Owner> owners, List<Owner> former) {
-    return count(owners) == 1 && !former.containsAll(owners)
-        ? owners.stream().filter(it -> !former.contains(it)).toList()
-        : owners;
-  }
-
-  private static long count(List<Owner> owners) {
-    return owners.stream().map(Owner::id).distinct().count();
+  /** The pids of a conflict would name the hosts of the leases. */
+  private static NameOutcome conflictOfLeases(String name, List<Owner> from, List<Owner> to) {
+    List<Owner> losers = from.stream().filter(it -> !to.contains(it)).toList();
+    return of(name, Kind.CONFLICT, places(losers), places(to));
   }
 
   /** Of three rivals, one can win a conflict and lose the next. */
@@ -172,10 +173,21 @@ record NameOutcome(
   }
 
   private static ListMultimap<String, Owner> owners(Map<String, NodeHoldings> nodes) {
-    ListMultimap<String, Owner> owners = ArrayListMultimap.create();
+    SetMultimap<String, Owner> owners = HashMultimap.create();
     nodes.forEach(
-        (node, it) -> it.owned().forEach((name, id) -> owners.put(name, new Owner(node, id))));
-    return owners;
+        (node, it) -> {
+          it.owned().forEach((name, id) -> owners.put(name, new Owner(node, id, false)));
+          Maps.filterValues(it.leased(), Leased::hasRunningHolder)
+              .forEach(
+                  (name, lease) ->
+                      owners.put(
+                          name, new Owner(lease.holder().place(), lease.holder().lease(), true)));
+        });
+    return ArrayListMultimap.create(owners);
+  }
+
+  private static boolean isLeased(String name, Map<String, NodeHoldings> nodes) {
+    return nodes.values().stream().anyMatch(it -> it.leased().containsKey(name));
   }
 
   private static Stream<ConflictRow> conflicts(Map<String, NodeHoldings> nodes) {
@@ -186,8 +198,8 @@ record NameOutcome(
     return List.of(conflict.name(), conflict.losers(), conflict.epoch());
   }
 
-  private static List<String> nodes(List<Owner> owners) {
-    return owners.stream().map(Owner::node).sorted().toList();
+  private static List<String> places(List<Owner> owners) {
+    return owners.stream().map(Owner::place).sorted().toList();
   }
 
   private static List<String> nodesOfPids(Stream<String> pids) {
@@ -210,7 +222,7 @@ record NameOutcome(
       case ENDED -> "ended on " + former;
       case DUPLICATED -> "has owners on " + present;
       case PAUSED -> "is out of reach on " + former;
-      case LEASED -> "was on " + former + ", and returns if its lease is renewed";
+      case LEASED -> "stays with " + former + " while its lease lasts";
       case KEPT, MERGED -> reason;
       case MOVED ->
           hadRivals()

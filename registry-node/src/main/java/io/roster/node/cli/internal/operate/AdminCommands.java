@@ -3,7 +3,6 @@ package io.roster.node.cli.internal.operate;
 import static io.roster.node.cli.internal.console.AdminClient.segment;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.admin.Json;
@@ -14,9 +13,11 @@ import io.roster.node.cli.internal.console.JsonArgument;
 import io.roster.node.cli.internal.console.ListOptions;
 import io.roster.node.cli.internal.workers.ExportCommand;
 import io.roster.node.common.internal.json.JsonMessages;
+import io.roster.node.names.internal.history.ClaimHolder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +35,13 @@ public final class AdminCommands {
 
   @Command(description = "Shows the global names and their owners.")
   static int names(@Mixin AdminConsole admin, @Mixin ListOptions options) {
-    return admin.list("names", "/names", options, "name", "node", "pid", "epoch");
+    return admin.list(
+        "names",
+        options.select(admin.client(), "/names"),
+        rows -> {
+          rows.forEach(row -> showHolder(row.getAsJsonObject()));
+          admin.printTable(rows, "name", "node", "holder", "epoch");
+        });
   }
 
   @Command(description = "Shows the owner of a global name. Exits with 1 if there is none.")
@@ -46,8 +53,31 @@ public final class AdminCommands {
         admin.client().get(path),
         json -> {
           var row = Json.read(json, NodeView.NameRow.class);
-          return row.pid() + " on " + row.node() + " (epoch " + row.epoch() + ")";
+          ClaimHolder holder = holderOf(json);
+          String epoch = " (epoch " + row.epoch() + ")";
+          if (holder.lease().isEmpty()) {
+            return row.pid() + " on " + row.node() + epoch;
+          }
+          String place = holder.node().isEmpty() ? "outside the cluster" : "on " + holder.node();
+          return "lease " + place + epoch + ", held by " + holder.describe();
         });
+  }
+
+  /** An older node has fewer keys, and knows only the host of a lease. */
+  private static ClaimHolder holderOf(JsonObject row) {
+    BinaryOperator<String> text = (key, other) -> row.has(key) ? row.get(key).getAsString() : other;
+    return new ClaimHolder(
+        text.apply("holder", text.apply("pid", text.apply("owner", ""))),
+        text.apply("holderNode", text.apply("node", "")),
+        text.apply("holderAddress", ""),
+        text.apply("lease", ""));
+  }
+
+  /** A table has the node of the holder, where the JSON has the host of a lease. */
+  private static void showHolder(JsonObject row) {
+    ClaimHolder holder = holderOf(row);
+    row.addProperty("node", holder.node());
+    row.addProperty("holder", holder.describe());
   }
 
   @Command(description = "Shows recent moves of workers between nodes.")
@@ -72,6 +102,7 @@ public final class AdminCommands {
         "locks",
         options.select(admin.client(), "/locks"),
         rows -> {
+          rows.forEach(row -> showHolder(row.getAsJsonObject()));
           rows.forEach(row -> addNextWaiters(row.getAsJsonObject()));
           admin.printTable(
               rows, "lock", "node", "owner", "token", "holder", "lease", "waiting", "next");
@@ -83,11 +114,7 @@ public final class AdminCommands {
       String next =
           waiters.asList().stream()
               .limit(WAITERS_SHOWN)
-              .map(JsonElement::getAsJsonObject)
-              .map(
-                  it ->
-                      it.get(it.get("holder").getAsString().isEmpty() ? "lease" : "holder")
-                          .getAsString())
+              .map(it -> holderOf(it.getAsJsonObject()).label())
               .collect(Collectors.joining(", "));
       lock.addProperty("next", waiters.size() > WAITERS_SHOWN ? next + ", ..." : next);
     }

@@ -7,6 +7,7 @@ import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.AdminConsole;
+import io.roster.node.names.internal.history.ClaimHolder;
 import io.roster.node.names.internal.history.HistoryReport;
 import io.roster.node.names.internal.history.OwnerEnd;
 import java.time.Instant;
@@ -51,8 +52,8 @@ public final class HistoryCommand implements RosterCommand {
           it.lock() ? "lock" : "name",
           time(it.fromMs()),
           it.untilMs() == 0 || it.cause() == OwnerEnd.KEPT ? "-" : time(it.untilMs()),
-          it.node(),
-          it.owner(),
+          it.holderNode().isEmpty() ? "-" : it.holderNode(),
+          new ClaimHolder(it.owner(), it.holderNode(), it.holderAddress(), "").describe(),
           it.token() == 0 ? "-" : it.token(),
           it.explanation());
     }

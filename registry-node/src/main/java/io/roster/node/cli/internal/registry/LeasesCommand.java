@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.registry;
 
 import static io.roster.node.cli.internal.console.AdminClient.segment;
 
+import com.google.common.base.Strings;
 import com.google.gson.JsonArray;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.internal.registry.ListedLease;
@@ -32,13 +33,15 @@ public final class LeasesCommand implements RosterCommand {
   }
 
   private void printTable(JsonArray leases) {
-    var table = new Table("key", "holder", "address", "node", "age", "ttl", "names", "locks");
+    var table =
+        new Table("key", "holder", "address", "node", "host", "age", "ttl", "names", "locks");
     for (var json : leases) {
       var row = Json.read(json, ListedLease.class);
       table.row(
           row.key(),
           orDash(row.holder()),
           orDash(row.address()),
+          orDash(Strings.nullToEmpty(row.holderNode())), // an older node does not know it
           row.node(),
           time(row.ageMs()),
           time(row.ttlMs()),

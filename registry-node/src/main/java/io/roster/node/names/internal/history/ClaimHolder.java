@@ -22,16 +22,18 @@ public record ClaimHolder(String name, String node, String address, String lease
     return new ClaimHolder(name, claim.owner().nodeName().value(), "", "");
   }
 
-  /** Its name, with the address of a program outside the cluster. */
-  public String describe() {
-    if (name.isEmpty()) {
-      return "lease " + lease;
-    }
-    return address.isEmpty() || address.equals(name) ? name : name + " at " + address;
+  /** Its name, or else the key of its lease. */
+  public String label() {
+    return name.isEmpty() ? lease : name;
   }
 
-  /** Its node, or else its description. */
+  /** Its label, with the address of a program outside the cluster. */
+  public String describe() {
+    return address.isEmpty() || address.equals(name) ? label() : label() + " at " + address;
+  }
+
+  /** Where it runs, in a sentence: its node, or else the program. */
   public String place() {
-    return node.isEmpty() ? describe() : node;
+    return node.isEmpty() ? "client '" + describe() + "'" : node;
   }
 }

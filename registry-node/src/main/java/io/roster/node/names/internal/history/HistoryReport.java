@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,6 +36,8 @@ public record HistoryReport(
   /**
    * One owner, or a worker's state from one side of a split.
    *
+   * @param node for a lease, its last host
+   * @param holder see {@link ClaimHolder}, also for its node and address
    * @param untilMs zero for a present owner. A kept state has only its {@code fromMs}, and repeats
    *     it
    * @param remedy empty if there is none
@@ -49,7 +52,23 @@ public record HistoryReport(
       long untilMs,
       OwnerEnd cause,
       String reason,
-      String remedy) {
+      String remedy,
+      String holder,
+      String holderNode,
+      String holderAddress) {
+
+    /** An older node leaves out the holder. */
+    public Owner {
+      holder = Objects.requireNonNullElse(holder, owner);
+      holderNode = Objects.requireNonNullElse(holderNode, node);
+      holderAddress = Objects.requireNonNullElse(holderAddress, "");
+    }
+
+    /** See {@link ClaimHolder#place}. */
+    public String place() {
+      return new ClaimHolder(holder, holderNode, holderAddress, "").place();
+    }
+
     public String explanation() {
       return remedy.isEmpty() ? reason : reason + "; " + remedy;
     }
@@ -83,7 +102,7 @@ public record HistoryReport(
     var owners = new ArrayList<Owner>();
     OwnerNote previous = null;
     for (Evidence it : sorted) {
-      owners.add(it.toOwner(previous));
+      owners.add(it.toOwner(previous, silent));
       previous = it.best();
     }
     return new HistoryReport(
@@ -109,9 +128,15 @@ public record HistoryReport(
     private final LongSummaryStatistics tokens = new LongSummaryStatistics();
     private @Nullable OwnerNote confirmed;
 
+    /** A grant that says where the holder of a lease runs, which not every node knows. */
+    private @Nullable Grant described;
+
     /** Takes the notes of a node in their order. */
     void add(String node, OwnerNote note) {
       tokens.accept(note.grant().token());
+      if (!note.grant().holderNode().isEmpty() || !note.grant().holderAddress().isEmpty()) {
+        described = note.grant();
+      }
       byNode.merge(
           node, note, (known, next) -> known.cause().isGuess() ? next : known.orBetter(next));
       if (note.cause() == OwnerEnd.UNREACHABLE) {
@@ -134,27 +159,35 @@ public record HistoryReport(
       return best().grant().isLease() ? tokens.getMin() : tokens.getMax();
     }
 
-    Owner toOwner(@Nullable OwnerNote previous) {
+    Owner toOwner(@Nullable OwnerNote previous, List<String> silent) {
       OwnerNote note = best();
       Grant grant = note.grant();
       boolean isLock = note.name().startsWith(Claim.LOCK_PREFIX);
       boolean isPresent = note.cause() == OwnerEnd.NONE;
-      String gap =
-          isPresent && !missedBy.isEmpty()
-              ? "; it was unreachable from " + String.join(", ", missedBy)
-              : "";
+      Grant known = Objects.requireNonNullElse(described, grant);
+      ClaimHolder holder = known.claimHolder();
       long fromMs = previous != null && hasReplaced(previous) ? previous.atMs() : grant.sinceMs();
       return new Owner(
           note.name().substring(isLock ? Claim.LOCK_PREFIX.length() : 0),
           isLock,
           grant.pid().nodeName().value(),
-          grant.owner(),
+          known.owner(),
           token(),
           fromMs,
           isPresent ? 0 : Math.max(fromMs, note.atMs()), // two clocks
           note.cause(),
-          note.reason() + gap,
-          note.remedy());
+          note.reason() + (isPresent ? doubt(grant, silent.contains(holder.node())) : ""),
+          note.remedy(),
+          holder.name(),
+          holder.node(),
+          holder.address());
+    }
+
+    private String doubt(Grant present, boolean isHolderSilent) {
+      if (present.isLease() && isHolderSilent) {
+        return " while its lease lasts; its node does not reply";
+      }
+      return missedBy.isEmpty() ? "" : "; it was unreachable from " + String.join(", ", missedBy);
     }
 
     private boolean hasReplaced(OwnerNote previous) {

@@ -167,7 +167,7 @@ public final class NameHistory {
       case ExitReason.NodeLeaving(NodeName node) when node.equals(self.name()) ->
           note(claim, OwnerEnd.NODE_LEFT, "");
       case ExitReason.NameConflict(ProcessName name, Pid winner) ->
-          note(claim, OwnerEnd.CONFLICT, name + " to " + winner);
+          note(claim, OwnerEnd.CONFLICT, name + " to " + describe(winner));
       case ExitReason.Killed _ -> note(claim, OwnerEnd.CRASHED, "Killed");
       // The detail is a user's object, whose toString must not run on the names thread.
       case ExitReason.Crashed(String summary, _) ->
@@ -240,23 +240,37 @@ public final class NameHistory {
 
   private Grant grant(Claim claim) {
     long sinceMs = HybridClock.millis(claim.since());
-    String lease = leases.find(claim.owner());
+    ClaimHolder lease = leases.find(claim.owner());
     boolean isReservation = claim.id().number() == 0 && !WorkerNames.isWorker(claim);
     if (lease != null || isReservation) {
+      ClaimHolder holder = lease == null ? new ClaimHolder("", "", "", "") : lease;
       return new Grant(
           claim.owner(),
           claim.since(),
           true,
-          Strings.nullToEmpty(lease),
+          holder.label(),
+          holder.node(),
+          holder.address(),
           replica.table.tokenOf(claim),
           sinceMs);
     }
     String holder = Claim.isLock(claim.name()) ? claim.metadata().getOrDefault("owner", "") : "";
-    return new Grant(claim.owner(), claim.id().number(), false, holder, claim.epoch(), sinceMs);
+    return new Grant(
+        claim.owner(), claim.id().number(), false, holder, "", "", claim.epoch(), sinceMs);
   }
 
   private String describe(Claim claim) {
-    return grant(claim).owner() + " on " + claim.owner().nodeName();
+    Grant grant = grant(claim);
+    ClaimHolder holder = grant.claimHolder();
+    return holder.node().isEmpty()
+        ? "lease " + holder.describe()
+        : grant.owner() + " on " + holder.node();
+  }
+
+  /** The pid of a lease would name its host. */
+  private String describe(Pid owner) {
+    ClaimHolder lease = leases.find(owner);
+    return lease == null ? owner.toString() : "lease " + lease.describe();
   }
 
   /** The past and present owners of these names. Without names, one note of each lost name. */

@@ -1,6 +1,7 @@
 package io.roster.node.names.internal.history;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import com.google.common.collect.ComparisonChain;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -29,12 +30,34 @@ public record OwnerNote(
    *
    * @param number identifies it among those of the process, or among all of leases
    * @param holder the label of a lease or of a lock's owner, or empty
+   * @param holderNode of a lease; see {@link ClaimHolder}, also for the address
    * @param sinceMs the start of the name's tenure, which continues across takeovers
    */
   public record Grant(
-      Pid pid, long number, boolean isLease, String holder, long token, long sinceMs) {
+      Pid pid,
+      long number,
+      boolean isLease,
+      String holder,
+      String holderNode,
+      String holderAddress,
+      long token,
+      long sinceMs) {
+
+    /** An older node leaves out the holder's node and address. */
+    public Grant {
+      holderNode = Strings.nullToEmpty(holderNode);
+      holderAddress = Strings.nullToEmpty(holderAddress);
+    }
+
+    /** It lacks the key of a lease. */
+    public ClaimHolder claimHolder() {
+      String name = holder.isEmpty() ? pid.toString() : holder;
+      return new ClaimHolder(
+          name, isLease ? holderNode : pid.nodeName().value(), holderAddress, "");
+    }
+
     String owner() {
-      return (isLease ? "lease " : "") + (holder.isEmpty() ? pid : holder);
+      return (isLease ? "lease " : "") + claimHolder().name();
     }
   }
 
@@ -46,7 +69,7 @@ public record OwnerNote(
   /** For the state that a worker has had on {@code node} since {@code sinceMs}. */
   public static Grant ofState(String id, NodeName node, long sinceMs) {
     return new Grant(
-        Pid.outside(new NodeId(node, 1)), id.hashCode(), false, "state " + id, 0, sinceMs);
+        Pid.outside(new NodeId(node, 1)), id.hashCode(), false, "state " + id, "", "", 0, sinceMs);
   }
 
   /** Equal for all notes of one owner. A lease stays the same owner when it gets another pid. */
@@ -55,6 +78,10 @@ public record OwnerNote(
   }
 
   public String reason() {
+    if (grant.isLease && cause.isGuess()) {
+      // What has happened to the lease's host says nothing about its holder.
+      return "no longer listed, but no node has reported that its lease has lost it";
+    }
     return printable(cause.text.replace("NODE", grant.pid.nodeName().value()) + detail);
   }
 
@@ -88,6 +115,8 @@ public record OwnerNote(
             grant.number,
             grant.isLease,
             printable(grant.holder),
+            grant.holderNode,
+            grant.holderAddress,
             grant.token,
             grant.sinceMs);
     return new OwnerNote(name, shown, atMs, cause, printable(detail), isDown);
@@ -95,7 +124,7 @@ public record OwnerNote(
 
   /** At least its heap, with its place on a shelf. */
   int bytes() {
-    return 480 + 2 * (name.length() + grant.holder.length() + detail.length());
+    return 488 + 2 * (name.length() + grant.holder.length() + detail.length());
   }
 
   private static String printable(String text) {

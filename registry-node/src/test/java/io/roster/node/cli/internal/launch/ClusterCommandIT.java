@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tutorial of the registry, which CI runs, covers a cluster of three nodes. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -177,6 +179,47 @@ class ClusterCommandIT {
             return node.get().names().whereis(request.segment("name")).equals(Optional.of(owner));
           });
     }
+  }
+
+  public static final class Candidate implements NodeModule {
+    @Override
+    public void start(RosterNode node) {
+      var _ =
+          node.elect(
+              "leader",
+              Map.of("on", node.id().name().value()),
+              Duration.ofSeconds(20),
+              _ -> new CountDownLatch(1).await());
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_kill_of_the_leader_names_the_node_that_leads_next(boolean hasQuorum) throws Exception {
+    var options = new ArrayList<>(List.of("--restart-after=0", module(Candidate.class)));
+    if (!hasQuorum) {
+      options.add("--no-quorum");
+    }
+    next(cluster(3, options.toArray(String[]::new)), "ready");
+    String first = leaderSeenBy(0);
+
+    String report = fault(0, "kill", first);
+
+    String move = "leader moved from " + first + " to " + leaderSeenBy(first.equals("a") ? 1 : 0);
+    assertThat(report).contains("\n " + move, "lock " + move);
+  }
+
+  /** What the leader says of itself. */
+  private static String leaderSeenBy(int node) {
+    var admin = ClusterLayout.client(PORT + 200 + node);
+    return await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> admin.get("/names/leader").getAsJsonObject(), _ -> true)
+        .getAsJsonObject("metadata")
+        .get("on")
+        .getAsString();
   }
 
   public static final class Broken implements NodeModule {

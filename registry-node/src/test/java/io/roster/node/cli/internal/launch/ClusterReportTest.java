@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.roster.node.admin.NodeView.ConflictRow;
+import io.roster.node.cli.internal.launch.NodeHoldings.Leased;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.ClaimHolder;
 import io.roster.node.names.internal.history.HistoryReport;
 import io.roster.node.names.internal.history.OwnerEnd;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterReportTest {
   private static final List<String> NODES = List.of("a", "b", "c");
+  private static final Duration TTL = Duration.ofSeconds(15);
 
   @Test
   void a_report_has_the_best_reason_and_shows_workers_of_both_sides_as_merged_or_kept() {
@@ -46,7 +50,8 @@ class ClusterReportTest {
   }
 
   private static HistoryReport.Owner end(String name, OwnerEnd cause, String remedy) {
-    return new HistoryReport.Owner(name, false, "a", "", 1, 1, 2, cause, cause.name(), remedy);
+    return new HistoryReport.Owner(
+        name, false, "a", "", 1, 1, 2, cause, cause.name(), remedy, "", "a", "");
   }
 
   @Test
@@ -70,6 +75,7 @@ class ClusterReportTest {
 
   @Test
   void each_name_whose_owner_has_changed_is_told() {
+    var ofDeadNode = new Leased(new ClaimHolder("", "c", "", "6"), false, TTL);
     var before =
         Map.of(
             "a", owning(Map.of("same", "1", "again", "2", "twice", "3")),
@@ -83,7 +89,8 @@ class ClusterReportTest {
             "a",
             owning(Map.of("same", "1", "again", "9", "twice", "3", "leader", "10")),
             "b",
-            new NodeHoldings(0, Map.of("twice", "11", "new", "12"), Set.of("web"), List.of()));
+            new NodeHoldings(
+                0, Map.of("twice", "11", "new", "12"), Map.of("web", ofDeadNode), List.of()));
 
     assertThat(NameOutcome.between(before, after, Set.of("d")))
         .map(it -> (it.lock() ? "lock " : "") + it.name() + " " + it.describe())
@@ -92,21 +99,64 @@ class ClusterReportTest {
             "lock gone ended on c",
             "twice has owners on a and b",
             "frozen is out of reach on d",
-            "web was on c, and returns if its lease is renewed",
+            "web stays with c while its lease lasts",
             "leader moved from c to a",
             "again has a new owner on a",
             "new registered on b");
   }
 
   @Test
-  void a_lease_that_two_sides_list_is_one_owner() {
-    var host = owning(Map.of("web", "lease"));
-    var split = Map.of("b", host, "c", host);
+  void a_lease_of_a_client_is_one_owner_whichever_nodes_list_it() {
+    var listing = leasing("web", new Leased(new ClaimHolder("shop", "", "::1", "k"), false, TTL));
 
-    assertThat(NameOutcome.between(Map.of("c", host), split, Set.of()))
+    assertThat(between(Map.of("c", listing), Map.of("a", listing, "b", listing))).isEmpty();
+    assertThat(between(Map.of("c", listing), Map.of()))
+        .containsExactly("ended on client 'shop at ::1'");
+  }
+
+  @Test
+  void an_election_moves_only_when_another_node_leads() {
+    var before = Map.of("a", election("a", true), "b", election("a", false));
+
+    assertThat(between(before, Map.of("a", election("a", true)))).isEmpty();
+    assertThat(between(before, Map.of("b", election("a", false))))
+        .containsExactly("stays with a while its lease lasts");
+    assertThat(between(before, Map.of("b", election("c", false), "c", election("c", true))))
+        .containsExactly("moved from a to c");
+  }
+
+  @Test
+  void a_conflict_of_leases_names_their_holders_instead_of_their_hosts() {
+    var before = Map.of("a", election("a", true), "b", election("b", true));
+    var hosts = List.of(conflict("leader", "c", "d"));
+    var after = new NodeHoldings(0, Map.of(), election("a", true).leased(), hosts);
+
+    assertThat(between(before, Map.of("a", after))).containsExactly("conflict: a won, b lost");
+  }
+
+  @Test
+  void a_report_waits_only_for_a_short_lease_of_a_node_on_another_side() {
+    NodeHoldings holdings = election("a", false);
+
+    assertThat(holdings.awaitsExpiry(List.of("b"), TTL)).isTrue();
+    assertThat(holdings.awaitsExpiry(List.of("a", "b"), TTL)).isFalse();
+    assertThat(holdings.awaitsExpiry(List.of("b"), TTL.minusSeconds(1))).isFalse();
+  }
+
+  private static List<String> between(
+      Map<String, NodeHoldings> before, Map<String, NodeHoldings> after) {
+    return NameOutcome.between(before, after, Set.of()).stream()
         .map(NameOutcome::describe)
-        .containsExactly("moved from c to b");
-    assertThat(NameOutcome.between(split, Map.of("b", host), Set.of())).isEmpty();
+        .toList();
+  }
+
+  private static NodeHoldings election(String leader, boolean isHere) {
+    return leasing(
+        "leader", new Leased(new ClaimHolder("", leader, "", "of " + leader), isHere, TTL));
+  }
+
+  private static NodeHoldings leasing(String name, Leased lease) {
+    return new NodeHoldings(0, Map.of(), Map.of(name, lease), List.of());
   }
 
   @Test
@@ -138,7 +188,7 @@ class ClusterReportTest {
   }
 
   private static NodeHoldings owning(Map<String, String> owned, ConflictRow... conflicts) {
-    return new NodeHoldings(0, owned, Set.of(), List.of(conflicts));
+    return new NodeHoldings(0, owned, Map.of(), List.of(conflicts));
   }
 
   private static ConflictRow conflict(String name, String winner, String loser) {

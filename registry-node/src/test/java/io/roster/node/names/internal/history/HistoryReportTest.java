@@ -2,11 +2,15 @@ package io.roster.node.names.internal.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.node.admin.Json;
 import io.roster.node.names.internal.history.HistoryReport.Owner;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HistoryReportTest {
@@ -14,7 +18,7 @@ class HistoryReportTest {
   private static final long FROM_MS = 100;
 
   private static OwnerNote note(boolean isLease, long atMs, OwnerEnd cause) {
-    var grant = new OwnerNote.Grant(OWNER, 1, isLease, "web", 1, FROM_MS);
+    var grant = new OwnerNote.Grant(OWNER, 1, isLease, "web", "", "", 1, FROM_MS);
     return new OwnerNote("one", grant, atMs, cause, "", false);
   }
 
@@ -28,6 +32,37 @@ class HistoryReportTest {
     assertThat(owners(note(true, 200, OwnerEnd.CONFLICT), note(false, 300, OwnerEnd.CONFLICT)))
         .map(Owner::owner)
         .containsExactly("lease web");
+  }
+
+  @Test
+  void one_node_that_knows_where_a_holder_runs_is_enough_and_its_silence_is_told() {
+    var ofOlderNode = new JsonObject();
+    ofOlderNode.add("pid", JsonParser.parseString(Json.line(OWNER)));
+    ofOlderNode.addProperty("isLease", true);
+    ofOlderNode.addProperty("holder", "web");
+    var recalled =
+        Stream.of(
+                Json.read(ofOlderNode, OwnerNote.Grant.class),
+                new OwnerNote.Grant(OWNER, 0, true, "web", "c", "", 0, 0))
+            .map(it -> new OwnerNote("one", it, 200, OwnerEnd.NONE, "", false))
+            .map(
+                it ->
+                    new NameHistory.Recalled(
+                        it.grant().holderNode().isEmpty() ? "b" : "a", List.of(it), 0, false))
+            .toList();
+
+    assertThat(HistoryReport.of(recalled, List.of("c"), List.of()).owners())
+        .singleElement()
+        .returns("b", Owner::node)
+        .returns("c", Owner::place)
+        .returns("still the owner while its lease lasts; its node does not reply", Owner::reason);
+  }
+
+  @Test
+  void an_unreachable_host_is_not_given_as_the_end_of_a_lease() {
+    assertThat(owners(note(true, 200, OwnerEnd.UNREACHABLE)))
+        .map(Owner::reason)
+        .containsExactly("no longer listed, but no node has reported that its lease has lost it");
   }
 
   @Test

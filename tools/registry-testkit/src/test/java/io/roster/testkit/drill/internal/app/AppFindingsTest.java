@@ -67,6 +67,18 @@ class AppFindingsTest {
 
   private static Owner ended(long token, OwnerEnd cause) {
     return new Owner(
-        "x", false, "a", "pid", token, token, token + 1, cause, cause.name(), "remedy");
+        "x",
+        false,
+        "a",
+        "pid",
+        token,
+        token,
+        token + 1,
+        cause,
+        cause.name(),
+        "remedy",
+        "pid",
+        "a",
+        "");
   }
 }
