@@ -104,6 +104,10 @@ class LogCrashTest {
         log.append(attempted.getLast());
       }
       log.sync();
+      confirmed = attempted;
+      if (random.nextBoolean()) {
+        log.declareSynced();
+      }
     }
 
     private void replace(LogFile log) throws IOException {

@@ -30,7 +30,7 @@ class LogDamageTest {
 
   LogDamageTest() throws IOException {
     contents = sample(folder);
-    file = load(folder);
+    file = SampleLogs.loadCommits(folder);
   }
 
   @Test
@@ -59,6 +59,7 @@ class LogDamageTest {
       byte[] changed = file.clone();
       Arrays.fill(changed, start, start + 512, (byte) 0);
       assertRefused(changed, "the sector at byte " + start);
+      assertRefused(Arrays.copyOf(changed, 8192), "the sector at byte " + start);
       System.arraycopy(file, start - 512, changed, start, 512);
       assertRefused(changed, "the sector at byte " + start);
     }
@@ -111,14 +112,15 @@ class LogDamageTest {
   }
 
   @Test
-  void a_tail_of_zeros_garbage_or_an_earlier_files_sectors_is_removed() throws IOException {
+  void a_tail_of_garbage_or_an_earlier_files_sectors_is_removed_even_after_zeros()
+      throws IOException {
     try (var log = opened(folder)) {
       log.replace(contents);
     }
     var intact = ByteString.copyFrom(load(folder));
     for (var tail :
         List.of(
-            ByteString.copyFrom(new byte[4 << 20]),
+            ByteString.copyFrom(new byte[4 << 20]).concat(bytes(1, 9)),
             bytes(1, 2000),
             ByteString.copyFrom(file).substring(LAST_COMMIT))) {
       var torn = store(intact.concat(tail).toByteArray());
@@ -126,6 +128,29 @@ class LogDamageTest {
       assertThat(reopened(torn)).isEqualTo(contents);
       assertThat(torn.usedBytes()).isEqualTo(intact.size());
     }
+  }
+
+  @Test
+  void a_file_that_ends_with_zeros_opens_on_a_full_disk() throws IOException {
+    assertThat(load(folder).length).isGreaterThan(file.length);
+    folder.setCapacity(0);
+
+    assertThat(reopened(folder)).isEqualTo(contents);
+  }
+
+  @Test
+  void a_zeroed_commit_is_named_after_a_kill_once_it_was_declared_synced() throws IOException {
+    var log = opened(folder);
+    log.append(bytes(10, 1));
+    log.sync();
+    log.append(bytes(11, 40_000));
+
+    log.declareSynced();
+
+    byte[] killed = load(folder);
+    assertThat(reopened(store(killed))).hasSize(contents.size() + 1);
+    Arrays.fill(killed, file.length, file.length + 512, (byte) 0);
+    assertRefused(killed, "the sector at byte " + file.length);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.roster.testkit.disk;
 
-import static io.roster.testkit.disk.SampleLogs.load;
 import static io.roster.testkit.disk.SampleLogs.reopened;
 import static io.roster.testkit.disk.SampleLogs.sample;
 import static io.roster.testkit.disk.SampleLogs.seal;
@@ -20,7 +19,7 @@ class LogFileFuzzTest {
   void any_records_are_read_or_named_as_unusable() throws IOException {
     var folder = new SimFolder();
     sample(folder);
-    byte[] file = load(folder);
+    byte[] file = SampleLogs.loadCommits(folder);
     var random = new SplittableRandom(Long.getLong("fuzz.seed", 1));
     int inputs = Math.max(2000, Integer.getInteger("fuzz.inputs", 0));
     int refused = 0;

@@ -13,6 +13,7 @@ import io.roster.junit.internal.SimFolder;
 import io.roster.node.log.internal.file.LogFile;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,8 +43,23 @@ class LogFileTest {
   }
 
   @Test
+  void a_small_commit_takes_one_write_and_rarely_changes_the_size() throws IOException {
+    var sizes = new HashSet<Long>();
+    try (var log = opened(folder)) {
+      for (int i = 0; i < 640; i++) {
+        folder.failAfter(2); // the write and the sync
+        log.append(bytes(i, 100));
+        log.sync();
+        sizes.add(folder.usedBytes());
+      }
+    }
+
+    assertThat(sizes).hasSize(10);
+  }
+
+  @Test
   void a_failed_write_or_sync_is_never_retried() throws IOException {
-    for (int operations = 0; operations < 3; operations++) {
+    for (int operations = 0; operations < 2; operations++) {
       try (var log = opened(folder)) {
         log.append(bytes(operations, 9));
         folder.failAfter(operations);
@@ -59,6 +75,9 @@ class LogFileTest {
   @Test
   void a_disk_that_was_full_works_after_reopening() throws IOException {
     var contents = sample(folder);
+    try (var log = opened(folder)) {
+      log.replace(contents); // A new file has no room for the next commit.
+    }
     for (int free = 0; free < 2000; free += 128) {
       try (var log = opened(folder)) {
         folder.setCapacity(folder.usedBytes() + free);

@@ -6,6 +6,7 @@ import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.file.LogFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
@@ -60,6 +61,11 @@ final class SampleLogs {
       file.read(0, bytes, bytes.length);
       return bytes;
     }
+  }
+
+  /** The sample without the zeros after its commits, as release cad23193 writes it. */
+  static byte[] loadCommits(LogFolder folder) throws IOException {
+    return Arrays.copyOf(load(folder), 2560);
   }
 
   static SimFolder store(byte[] bytes) throws IOException {

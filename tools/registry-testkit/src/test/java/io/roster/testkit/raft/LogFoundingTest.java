@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -255,6 +256,25 @@ class LogFoundingTest {
 
     assertThat(damaged.status.disk()).isEmpty();
     assertThat(cluster.outsider().sees().troubles()).contains("voter a", disk.path());
+  }
+
+  @Test
+  void a_lost_last_commit_is_damage_if_the_voter_has_run_for_another_tick() throws IOException {
+    var voter = cluster.started().followers().getFirst();
+    cluster.commit(1);
+    cluster.runMillis(100);
+    var disk = voter.disk.copy();
+    try (var file = disk.open("log")) {
+      byte[] bytes = new byte[(int) file.size()];
+      file.read(0, bytes, bytes.length);
+      int last = IntStream.range(0, bytes.length).filter(it -> bytes[it] != 0).max().orElseThrow();
+      file.write(last / 512 * 512L, new byte[512], 512);
+    }
+
+    cluster.start(voter.name, disk);
+    cluster.runMillis(1000);
+
+    assertThat(cluster.outsider().sees().troubles()).contains("damaged");
   }
 
   @Test

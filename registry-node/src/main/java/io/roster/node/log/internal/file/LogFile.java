@@ -41,6 +41,9 @@ public final class LogFile implements AutoCloseable {
   private @Nullable Throwable failure;
   private Sectors.End end = Sectors.End.ofHeader(0);
 
+  /** The synced length in the header. */
+  private long declared = end.position();
+
   /** Work on a disk. */
   @FunctionalInterface
   public interface Work {
@@ -154,6 +157,21 @@ public final class LogFile implements AutoCloseable {
   }
 
   /**
+   * Notes in the header how far the file is synced, so that recovery takes the loss of those
+   * sectors for damage and not for a torn write. Call it regularly: a commit leaves it out, to save
+   * a write.
+   */
+  public void declareSynced() throws IOException {
+    run(
+        () -> {
+          if (declared < end.position()) {
+            writeHeader(file(), end);
+            declared = end.position();
+          }
+        });
+  }
+
+  /**
    * Replaces all records, including unsynced ones, atomically and durably, unless they are damaged.
    */
   public void replace(Iterable<ByteString> records) throws IOException {
@@ -169,6 +187,11 @@ public final class LogFile implements AutoCloseable {
   /** Discards unsynced changes, and unlocks the folder. */
   @Override
   public void close() {
+    try {
+      declareSynced();
+    } catch (IOException _) {
+      // The next start repairs the file.
+    }
     failure = new IOException("the log is closed");
     try (var _ = lock;
         var _ = file) {
@@ -183,7 +206,6 @@ public final class LogFile implements AutoCloseable {
     if (writer().hasChanges()) {
       var next = writer().endCommit();
       file().sync();
-      writer().writeHeader(); // The next commit syncs it.
       end = next;
     }
   }
@@ -204,13 +226,13 @@ public final class LogFile implements AutoCloseable {
     var start = Sectors.End.ofHeader((end.stamp() | 1) + 2);
     folder.delete(NEXT);
     try (var next = folder.open(NEXT)) {
-      var out = new SectorWriter(next, start, bytesMax);
+      var out = new SectorWriter(next, start, /* roomEnd= */ Long.MAX_VALUE, bytesMax);
       out.append(ByteString.copyFromUtf8(owner));
       for (ByteString record : records) {
         out.append(record);
       }
       var written = out.endCommit();
-      out.writeHeader();
+      writeHeader(next, written);
       next.sync();
       return written;
     } catch (IOException e) {
@@ -223,9 +245,14 @@ public final class LogFile implements AutoCloseable {
     }
   }
 
-  private void continueAt(Sectors.End next) {
+  private static void writeHeader(Handle to, Sectors.End synced) throws IOException {
+    to.write(0, new Sectors.Header(synced.stamp(), synced.position()).encode(), Sectors.SIZE);
+  }
+
+  private void continueAt(Sectors.End next) throws IOException {
     end = next;
-    writer = new SectorWriter(file(), next, bytesMax);
+    declared = next.position();
+    writer = new SectorWriter(file(), next, file().size(), bytesMax);
   }
 
   private Handle file() {

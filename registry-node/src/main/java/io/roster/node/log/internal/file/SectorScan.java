@@ -5,13 +5,14 @@ import io.roster.node.log.internal.file.LogFolder.Handle;
 import io.roster.node.log.internal.message.SpilledBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The complete commits of a file.
  *
  * @param payloads empty unless the scan keeps them. They may end with a part of a torn commit
  * @param payloadBytes the part of them in complete commits
- * @param isSynced whether the header declares the whole file synced
+ * @param isSynced whether the header declares all commits synced, and only zeros follow them
  */
 record SectorScan(Sectors.End end, SpilledBytes payloads, int payloadBytes, boolean isSynced) {
 
@@ -60,7 +61,20 @@ record SectorScan(Sectors.End end, SpilledBytes payloads, int payloadBytes, bool
       throw invalidSector(position);
     }
     payloads = payloads.concat(recent.toByteString());
-    return new SectorScan(end, payloads, committedBytes, size == header.synced());
+    boolean isSynced = end.position() == header.synced() && isZero(file, end.position(), size);
+    return new SectorScan(end, payloads, committedBytes, isSynced);
+  }
+
+  private static boolean isZero(Handle file, long from, long to) throws IOException {
+    byte[] zeros = new byte[Sectors.BUFFER];
+    byte[] read = new byte[Sectors.BUFFER];
+    for (long position = from; position < to; position += read.length) {
+      file.read(position, read, (int) Math.min(read.length, to - position));
+      if (!Arrays.equals(read, zeros)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static void requireSize(long size, long least) throws UnusableLogException {

@@ -7,13 +7,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Appends records to a file as commits. Each commit begins a new sector. */
+/**
+ * Appends records to a file as commits. Each commit begins a new sector.
+ *
+ * <p>The sync of a file that has grown must also store its size. So a commit that extends the file
+ * adds zeros to its own write, which the next commits overwrite.
+ */
 final class SectorWriter {
   private final ByteBuffer buffer = ByteBuffer.allocate(Sectors.BUFFER);
   private final Handle file;
   private final long limit;
   private final int stamp;
   private long position;
+
+  /** Commits up to here need no further room. */
+  private long roomEnd;
+
   private int checksum;
 
   /** The offset of the current sector in the buffer. */
@@ -21,7 +30,8 @@ final class SectorWriter {
 
   private int used;
 
-  SectorWriter(Handle file, Sectors.End end, long limit) {
+  SectorWriter(Handle file, Sectors.End end, long roomEnd, long limit) {
+    this.roomEnd = roomEnd;
     this.file = file;
     this.limit = limit;
     this.stamp = end.stamp();
@@ -53,11 +63,6 @@ final class SectorWriter {
     return new Sectors.End(stamp, position, checksum);
   }
 
-  /** Declares all written sectors synced, so that recovery takes their loss for damage. */
-  void writeHeader() throws IOException {
-    file.write(0, new Sectors.Header(stamp, position).encode(), Sectors.SIZE);
-  }
-
   private void endSector(boolean endsCommit) throws IOException {
     Arrays.fill(buffer.array(), start + used, start + Sectors.PAYLOAD, (byte) 0);
     buffer.putChar(
@@ -70,9 +75,19 @@ final class SectorWriter {
       if (position + start > limit) {
         throw new IOException("the log would exceed its limit of " + limit + " bytes");
       }
-      file.write(position, buffer.array(), start);
-      position += start;
-      start = 0;
+      write();
     }
+  }
+
+  private void write() throws IOException {
+    int length = start;
+    if (position + start > roomEnd) {
+      length = (int) Math.min(buffer.capacity(), limit - position);
+      Arrays.fill(buffer.array(), start, length, (byte) 0);
+      roomEnd = position + length;
+    }
+    file.write(position, buffer.array(), length);
+    position += start;
+    start = 0;
   }
 }

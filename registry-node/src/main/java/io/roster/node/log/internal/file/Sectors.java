@@ -6,7 +6,8 @@ import java.util.zip.CRC32C;
 /**
  * The layout of the file's header and of its other sectors.
  *
- * <p>Each commit begins a new sector, and only the header is overwritten. Numbers are big-endian.
+ * <p>Each commit begins a new sector, and zeros may follow the last one. Only those and the header
+ * are overwritten. Numbers are big-endian.
  *
  * <pre>
  * bytes    header                            other sectors
@@ -18,9 +19,9 @@ import java.util.zip.CRC32C;
  * 508-511  stamp                             stamp
  * </pre>
  *
- * <p>The stamp changes with each file. The synced length is written after each sync, and is durable
- * with the next. Later versions must keep the header's first 12 bytes and its checksum in place, so
- * that any node can name the version.
+ * <p>The stamp changes with each file. The synced length is written some time after a sync, and is
+ * durable with the next. Later versions must keep the header's first 12 bytes and its checksum in
+ * place, so that any node can name the version.
  *
  * <p>The payloads form a stream of records, each after its length (4 bytes). The first names the
  * node and the cluster in UTF-8, and the others are {@code LogRecord}s.

@@ -112,6 +112,7 @@ public final class LogVoter {
           if (open.isEmpty() && fatal.isEmpty() && now - failedNanos >= REOPEN_NANOS) {
             openStore();
           }
+          open.ifPresent(OpenVoter::declareSynced);
           present.forgetSilent();
           review();
           if (now - repeatedNanos >= PresentVoters.STATUS_PERIOD_NANOS) {

@@ -49,6 +49,10 @@ final class OpenVoter {
     founder.receive(from, message);
   }
 
+  void declareSynced() {
+    store.declareSynced();
+  }
+
   void linkDown(NodeName peer) {
     raft.ifPresent(it -> it.linkDown(peer));
   }

@@ -167,6 +167,11 @@ final class VoterStore {
     }
   }
 
+  /** See {@link LogFile#declareSynced}. */
+  void declareSynced() {
+    write(LogFile::declareSynced);
+  }
+
   void save(VoterRecord next) {
     append(next);
     sync();
