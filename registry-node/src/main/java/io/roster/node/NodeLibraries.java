@@ -9,17 +9,16 @@ import java.util.stream.Stream;
 /** The libraries whose versions a node checks before it starts. */
 final class NodeLibraries {
 
+  private static final Library HAZELCAST =
+      new Library(
+          "com.hazelcast:hazelcast",
+          "com.hazelcast.core.Hazelcast",
+          "5.7.0",
+          "5.7.0",
+          "hazelcast.version");
+
   static final List<Library> ALL =
-      Stream.concat(
-              Library.NETWORK.stream(),
-              Stream.of(
-                  new Library(
-                      "com.hazelcast:hazelcast",
-                      "com.hazelcast.core.Hazelcast",
-                      "5.7.0",
-                      "5.7.0",
-                      "hazelcast.version")))
-          .toList();
+      Stream.concat(Library.NETWORK.stream(), Stream.of(HAZELCAST)).toList();
 
   /** Older versions work, but allow request smuggling (CVE-2026-19203). */
   static final Library JETTY = jetty("12.1.12");
@@ -49,6 +48,13 @@ final class NodeLibraries {
             problem ->
                 Loggers.of(NodeLibraries.class)
                     .warn("the admin and HTTP ports allow request smuggling: {}", problem));
+  }
+
+  /** Reads only the jar's description. */
+  static boolean hasTestedHazelcast() {
+    return HAZELCAST
+        .version(NodeLibraries.class.getClassLoader())
+        .equals(Optional.of(HAZELCAST.current()));
   }
 
   static Optional<String> vulnerability(ClassLoader loader) {

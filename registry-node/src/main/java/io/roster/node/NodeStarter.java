@@ -12,9 +12,11 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
 import io.roster.net.transport.Transport;
+import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
+import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.cluster.internal.MemberLinks;
 import io.roster.node.cluster.internal.OldNodeRefusal;
 import io.roster.node.common.internal.json.JsonMessages;
@@ -37,6 +39,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
+import io.roster.node.internal.arbiter.Arbiter;
 import io.roster.node.log.internal.file.DiskFolder;
 import io.roster.node.names.ForwardingNameStore;
 import io.roster.node.raftregistry.internal.handover.Handover;
@@ -50,6 +53,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Starts the parts of a node in order: gossip, links, names, groups, workers, clients, admin. */
 record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, StopStack stops) {
@@ -59,7 +63,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
   RosterNode start() throws IOException, StoreException {
     startJdkTimer();
-    HazelcastVersion.requireUsable(NodeStarter.class);
+    // With voters, Hazelcast may never be needed, and this check would load some of its classes.
+    if (options.quorumVoters().isEmpty() || !NodeLibraries.hasTestedHazelcast()) {
+      HazelcastVersion.requireUsable(NodeStarter.class);
+    }
     // With an unusable certificate, the node would become a member that no other can link to.
     options.security().certificates().ifPresent(Certificates::requireNode);
     var database = Databases.open(options).map(opened -> stops.push("store", opened));
@@ -83,18 +90,13 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
         stops.push(
             "health", new HealthPart(system, transport, gossip, gossipSetup.health()).start());
     // names, groups and workers
-    var arbiter = stops.push("arbiter", arbiter(gossip));
-    arbiter.store().yieldWhile(() -> true); // until the names have started, and decide that
-    arbiter.relayed(peer -> transport.relays().containsKey(peer));
-    transport.onLinks(Transport.LinkListener.of(arbiter::linked, _ -> {}));
-    arbiter.looking(database::isPresent);
-    if (database.isEmpty()
-        && !GossipSetup.hasSeeds(options)
-        && options.gossipPort() == 0
-        && options.dataDirectory().isEmpty()) {
-      arbiter.foundAtOnce();
-    }
-    var store = ForwardingNameStore.start(arbiter.store(), transport, SickNodes.of(system));
+    Arbiter.Starter member = () -> startMember(gossip, transport, database.isPresent());
+    var arbiter = stops.push("arbiter", new Arbiter(options, gossip, database.isPresent(), member));
+    arbiter.startIfNeeded();
+    transport.onLinks(
+        Transport.LinkListener.of(
+            peer -> arbiter.member().ifPresent(it -> it.linked(peer)), _ -> {}));
+    var store = ForwardingNameStore.start(arbiter.names(), transport, SickNodes.of(system));
     Optional<Upgrade.Setup> upgrade =
         database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip, oldNodes));
     var ports =
@@ -119,13 +121,18 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     // clients
     var fleet = services.fleet();
     var clients = services.acceptClients(transport, options.clientOwns(), system.timers());
-    arbiter.follow(
-        SickNodes.of(system),
+    BooleanSupplier holdsStates =
         () ->
             database.isEmpty()
                 && (!fleet.types().isEmpty()
-                    || fleet.admin().memoryStatus().filter(it -> it.bytes() > 0).isPresent()));
-    arbiter.looking(fleet.admin().side()::hasStrangers);
+                    || fleet.admin().memoryStatus().filter(it -> it.bytes() > 0).isPresent());
+    arbiter.whenStarted(it -> it.follow(SickNodes.of(system), holdsStates));
+    arbiter.whenStarted(it -> it.looking(fleet.admin().side()::hasStrangers));
+    arbiter.startIfNeeded(); // the modules have registered their worker types
+    if (mayVote) {
+      gossip.subscribe(_ -> arbiter.review());
+    }
+    handover.onStage(arbiter::onStage);
     fleet.admin().standingWatch().whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     links.open(clients::members);
     Optional<HttpPort> http =
@@ -136,7 +143,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
         new NodeParts(system, gossip, replacedBy, transport, arbiter, services, clients, http);
     var admin = stops.push("admin", new Admin(options, parts, routes));
     admin.start(modules.messageClasses());
-    http.ifPresent(port -> port.serveWhen(() -> admin.view().readiness().ready()));
+    NodeReadiness checks = admin.checks();
+    http.ifPresent(port -> port.serveWhen(checks::servesNames, checks::hasBeenReady));
     var node = RosterNode.withPorts(options, parts, admin, stops);
     if (mayVote) {
       Thread.startVirtualThread(() -> endStart(node, handover));
@@ -185,15 +193,18 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             HttpPort.GRACE));
   }
 
-  private Upgrade.Setup upgrade(
-      HazelcastArbiter arbiter, GossipMembership gossip, OldNodeRefusal oldNodes) {
+  private Upgrade.Setup upgrade(Arbiter arbiter, GossipMembership gossip, OldNodeRefusal oldNodes) {
     Runnable refuseOldNodes =
         () -> {
-          arbiter.refuseOldMembers();
+          arbiter.whenStarted(HazelcastArbiter::refuseOldMembers);
           oldNodes.require(ClusterFeature.SHARDED_MEMORY_STORE.since());
         };
     return new Upgrade.Setup(
-        arbiter.records(), gossip, refuseOldNodes, GossipSetup.hasSeeds(options));
+        () -> arbiter.member().map(HazelcastArbiter::records),
+        arbiter,
+        gossip,
+        refuseOldNodes,
+        GossipSetup.hasSeeds(options));
   }
 
   private Executor storeThread(String name) {
@@ -220,15 +231,27 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
         .build();
   }
 
-  private HazelcastArbiter arbiter(GossipMembership gossip) throws IOException {
+  private HazelcastArbiter startMember(
+      GossipMembership gossip, NettyTransport transport, boolean hasDatabase) throws IOException {
     var address = options.advertised(options.arbiterPort());
     var cookie = Cookie.of(options.security().secret().keyFor("hazelcast", 32));
     var security = new MemberSecurity(cookie, options.security().certificates());
-    return HazelcastArbiter.start(
-        HazelcastOptions.of(options.cluster(), address, security)
-            .withRebuildAfter(options.rebuildAfter()),
-        new InetSocketAddress(options.bind(), options.arbiterPort()),
-        gossip,
-        Ticker.SYSTEM);
+    var member =
+        HazelcastArbiter.start(
+            HazelcastOptions.of(options.cluster(), address, security)
+                .withRebuildAfter(options.rebuildAfter()),
+            new InetSocketAddress(options.bind(), options.arbiterPort()),
+            gossip,
+            Ticker.SYSTEM);
+    member.store().yieldWhile(() -> true); // until the names have started, and decide that
+    member.relayed(peer -> transport.relays().containsKey(peer));
+    member.looking(() -> hasDatabase);
+    if (!hasDatabase
+        && !GossipSetup.hasSeeds(options)
+        && options.gossipPort() == 0
+        && options.dataDirectory().isEmpty()) {
+      member.foundAtOnce();
+    }
+    return member;
   }
 }

@@ -428,7 +428,10 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     return options.advertised(network().parts.transport().localAddress().getPort());
   }
 
-  /** The address of the embedded Hazelcast member. */
+  /**
+   * The address of the embedded Hazelcast member. With voters, nothing listens there unless the
+   * cluster keeps workers in memory.
+   */
   public InetSocketAddress arbiterAddress() {
     return network().parts.arbiter().address();
   }
@@ -536,7 +539,8 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
   private String namesObstacle() {
     // Unlike the readiness check, this does not wait for the copies of the workers' states.
     var arbiter = network().parts.arbiter();
-    if (!arbiter.isReady() && !arbiter.isWaitingForVersion()) {
+    if (arbiter.decidesNames()
+        && arbiter.member().filter(it -> it.isReady() || it.isWaitingForVersion()).isEmpty()) {
       return "Hazelcast has not joined yet";
     }
     var needed = Set.of("joined", "linked", "names", "quorum");

@@ -69,6 +69,9 @@ public enum ClusterFeature {
   /** Nodes tell voters of a newer log or list, and polls for a quorum lease name their list. */
   LIST_OF_VOTERS(9),
 
+  /** A node with voters runs Hazelcast only if a member needs it, and says when it does. */
+  OPTIONAL_HAZELCAST(9),
+
   /** The voters' log records its version. */
   LOG_VERSION(9);
 

@@ -15,6 +15,9 @@ public final class ReleasedPeers {
   /** Gossips unshared writes as a role, because released nodes drop unknown fields. */
   public static final String UNSHARED_WRITES_ROLE = "roster:last-copies";
 
+  /** Likewise gossips that a node with voters knows of workers in the memory store. */
+  public static final String MEMORY_STORE_ROLE = "roster:memory";
+
   /** Replaces a find by a wake of a type that cannot exist, which creates no worker. */
   public static final String FIND_TYPE = "/";
 

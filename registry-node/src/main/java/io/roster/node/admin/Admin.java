@@ -51,6 +51,7 @@ public final class Admin implements AutoCloseable {
   private final NodeParts parts;
   private final RouteTable routes;
   private final CertificateExpiry expiry;
+  private final NodeReadiness checks;
   private final LiveView view;
   private final NodeMetrics metrics;
   private final NodeScans scans;
@@ -70,7 +71,7 @@ public final class Admin implements AutoCloseable {
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     scans = new NodeScans(parts);
     part = Part.start(parts.system(), "admin");
-    var checks = new NodeReadiness(parts, GossipSetup.hasSeeds(options));
+    checks = new NodeReadiness(parts, GossipSetup.hasSeeds(options));
     picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
     view = new LiveView(parts, checks, expiry, picture);
     metrics = new NodeMetrics(parts.services().meters(), options.name().value());
@@ -131,6 +132,10 @@ public final class Admin implements AutoCloseable {
 
   public NodeView view() {
     return view;
+  }
+
+  public NodeReadiness checks() {
+    return checks;
   }
 
   public InetSocketAddress address() {

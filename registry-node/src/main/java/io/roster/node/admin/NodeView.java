@@ -120,6 +120,9 @@ public interface NodeView {
       if (!foreigners.isEmpty()) {
         return "Hazelcast has members that belong to no node: " + String.join(", ", foreigners);
       }
+      if (viewsAgree && members.stream().noneMatch(it -> it.isUp() && !it.arbiter().isEmpty())) {
+        return "no node runs Hazelcast";
+      }
       return viewsAgree
           ? "gossip and Hazelcast agree"
           : String.format(

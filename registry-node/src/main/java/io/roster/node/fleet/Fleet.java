@@ -28,6 +28,9 @@ public interface Fleet extends Workers, AutoCloseable {
   /**
    * Lets this node start and run workers of a type.
    *
+   * <p>With voters and without a database, the first type of a cluster starts the memory store on
+   * all nodes. On a running node, this method then waits for the store, for up to 30 seconds.
+   *
    * @throws IllegalArgumentException if another type has the same alias
    */
   void register(WorkerType<?, ?, ?> type);

@@ -1,6 +1,5 @@
 package io.roster.node.hazelcast;
 
-import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
@@ -10,7 +9,6 @@ import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.workers.Departure;
 import io.roster.node.hazelcast.internal.workers.HazelcastPartitions;
-import io.roster.node.hazelcast.internal.workers.ReplicaTable;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.internal.NameStore;
 import java.io.IOException;
@@ -167,11 +165,7 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   /** The copies of the partition that has the fewest, if this member knows. Does not block. */
   public Optional<Integer> fewestCopies() {
-    try {
-      return keeper.running().flatMap(member -> new ReplicaTable(member.node()).fewestCopies());
-    } catch (HazelcastInstanceNotActiveException e) {
-      return Optional.empty();
-    }
+    return keeper.fewestCopies();
   }
 
   /** Whether every entry has had its backups at some time since this member joined. */

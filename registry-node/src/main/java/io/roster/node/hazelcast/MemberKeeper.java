@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
@@ -147,6 +148,14 @@ final class MemberKeeper {
 
   Optional<HazelcastInternals> running() {
     return HazelcastInternals.ifRunning(instance);
+  }
+
+  Optional<Integer> fewestCopies() {
+    try {
+      return running().flatMap(member -> new ReplicaTable(member.node()).fewestCopies());
+    } catch (HazelcastInstanceNotActiveException e) {
+      return Optional.empty();
+    }
   }
 
   private boolean hears(Address sender) {

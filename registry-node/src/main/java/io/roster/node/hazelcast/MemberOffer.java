@@ -6,13 +6,13 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.node.common.internal.FreeAddress;
 import io.roster.node.hazelcast.internal.Founding;
 import io.roster.node.hazelcast.internal.GossipDiscovery;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -55,7 +55,7 @@ final class MemberOffer {
     this.membership = membership;
     this.ticker = ticker;
     self = membership.self().id();
-    bound = freeAddress(listen);
+    bound = FreeAddress.of(listen);
     offeredNanos = ticker.nowNanos();
     notBeforeNanos = offeredNanos;
   }
@@ -142,20 +142,9 @@ final class MemberOffer {
     }
     try {
       // Another process may have taken the port.
-      bound = freeAddress(listen);
+      bound = FreeAddress.of(listen);
     } catch (IOException e) {
       LOG.warn("{}, trying {} again", e.getMessage(), bound);
-    }
-  }
-
-  /** Chooses the port before the member starts, because gossip announces it. */
-  private static InetSocketAddress freeAddress(InetSocketAddress bind) throws IOException {
-    try (var socket = new ServerSocket()) {
-      socket.setReuseAddress(true);
-      socket.bind(bind);
-      return new InetSocketAddress(bind.getAddress(), socket.getLocalPort());
-    } catch (IOException e) {
-      throw new IOException("name store: cannot listen on " + bind + ": " + e.getMessage(), e);
     }
   }
 }

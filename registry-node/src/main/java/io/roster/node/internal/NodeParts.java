@@ -6,9 +6,9 @@ import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.http.internal.HttpPort;
+import io.roster.node.internal.arbiter.Arbiter;
 import io.roster.node.log.internal.LogHealth;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.names.GlobalNames;
@@ -29,7 +29,7 @@ public record NodeParts(
     GossipMembership membership,
     CompletableFuture<NodeId> replacedBy,
     NettyTransport transport,
-    HazelcastArbiter arbiter,
+    Arbiter arbiter,
     NodeServices services,
     ClientAcceptor clients,
     Optional<HttpPort> http) {

@@ -5,6 +5,7 @@ import com.google.common.collect.Comparators;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.hazelcast.HazelcastArbiter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -124,13 +125,17 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
 
   /** Why states may have been lost by the leave, if that is so. A database loses none. */
   public Optional<String> leaveFailure() {
-    return parts.arbiter().leaveFailure().filter(_ -> !parts.hasDatabase());
+    return handOverFailure().filter(_ -> !parts.hasDatabase());
+  }
+
+  private Optional<String> handOverFailure() {
+    return parts.arbiter().member().flatMap(HazelcastArbiter::leaveFailure);
   }
 
   private void handOverCopies() {
     var node = parts.system().node();
     if (parts.fleet().admin().memoryStatus().filter(store -> store.bytes() > 0).isPresent()) {
-      parts.arbiter().awaitHeir();
+      parts.arbiter().member().ifPresent(HazelcastArbiter::awaitHeir);
       if (parts.arbiter().members().size() == 1
           && parts.membership().members().stream().anyMatch(it -> it.state() == MemberState.DEAD)) {
         LOG.warn("{}: no node that it reaches has a copy of its states", node);
@@ -138,7 +143,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
     }
     parts.arbiter().leave();
     var level = leaveFailure().isPresent() ? Level.ERROR : Level.WARN;
-    parts.arbiter().leaveFailure().ifPresent(why -> LOG.atLevel(level).log("{}: {}", node, why));
+    handOverFailure().ifPresent(why -> LOG.atLevel(level).log("{}: {}", node, why));
   }
 
   private void announceLeave() {

@@ -254,7 +254,12 @@ public final class ClusterPicture {
         if (member.metadata().leaving()) {
           yield State.DRAINING;
         }
-        yield member.metadata().arbiterReady() ? State.UP : State.STARTING;
+        boolean awaitsHazelcast = parts.arbiter().isNeeded() && !parts.arbiter().wasDormant();
+        boolean hasStarted =
+            awaitsHazelcast
+                ? member.metadata().arbiterReady()
+                : member.metadata().linkAddress().isPresent();
+        yield hasStarted ? State.UP : State.STARTING;
       }
     };
   }

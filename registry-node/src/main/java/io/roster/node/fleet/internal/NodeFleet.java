@@ -50,6 +50,7 @@ public final class NodeFleet implements Fleet {
   @Override
   public void register(WorkerType<?, ?, ?> type) {
     types.register(type);
+    parts.base.store.require();
   }
 
   /** Lets this node start and run jobs of a type. */

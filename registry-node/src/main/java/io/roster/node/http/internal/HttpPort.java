@@ -80,6 +80,7 @@ public final class HttpPort implements AutoCloseable {
   private final AtomicInteger running = new AtomicInteger();
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private volatile BooleanSupplier isReady = () -> false;
+  private volatile BooleanSupplier reachesWorkers = () -> false;
   private volatile long readyNanos;
   private final Javalin javalin;
   private final Thread tokenChecks;
@@ -126,8 +127,12 @@ public final class HttpPort implements AutoCloseable {
             .start(tokens::checkAhead);
   }
 
-  /** A node that has never been ready may not know the cluster's names. */
-  public void serveWhen(BooleanSupplier isReady) {
+  /**
+   * A node that has never been ready may not know the cluster's names. Messages also wait until it
+   * {@code reachesWorkers}.
+   */
+  public void serveWhen(BooleanSupplier isReady, BooleanSupplier reachesWorkers) {
+    this.reachesWorkers = reachesWorkers;
     this.isReady = isReady;
     // The first request may come when the node is drained or cut off, and so not ready again.
     Thread.startVirtualThread(
@@ -314,7 +319,12 @@ public final class HttpPort implements AutoCloseable {
       throw Code.KEY_UNSUPPORTED.expected("a call for an Idempotency-Key", context.path());
     }
     Phase current = phase();
-    // The voters decide a renewal, so it need not wait for Hazelcast or the workers.
+    if (current == Phase.SERVING
+        && (route.verbs().contains(Verb.CALL) || route.verbs().contains(Verb.CAST))
+        && !reachesWorkers.getAsBoolean()) {
+      current = Phase.STARTING;
+    }
+    // The voters decide a renewal, so it need not wait for this node's names.
     boolean isEarlyRenewal =
         current == Phase.STARTING
             && !options.quorumVoters().isEmpty()

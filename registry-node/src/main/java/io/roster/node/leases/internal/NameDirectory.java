@@ -125,7 +125,10 @@ public final class NameDirectory {
             ports.system(), membership, replica, clock, () -> endWatches(Certainty.NO_QUORUM));
     membership.subscribe(
         event -> {
-          if (event.member().id().equals(self) && isSynced(event.member())) {
+          Member member = event.member();
+          if (member.id().equals(self)
+              && isSynced(member)
+              && (!needsQuorum || member.metadata().linkAddress().isPresent())) {
             syncEndNanos.compareAndSet(Long.MAX_VALUE, clock.nowNanos() + SYNC_WAIT.toNanos());
           }
         });
@@ -437,7 +440,7 @@ public final class NameDirectory {
 
   private boolean isSynced(Member member) {
     return member.id().equals(self)
-        ? member.metadata().arbiterReady()
+        ? needsQuorum || member.metadata().arbiterReady()
         : names.hasClaimsOf(member.id());
   }
 

@@ -368,7 +368,7 @@ class HttpRegistryIT {
       holder(user).send("PUT /v1/names/" + name, "{metadata:{address:'h:1'}}").get("fencingToken");
     }
     try (var port = startingPort(Duration.ZERO)) {
-      port.serveWhen(() -> true);
+      port.serveWhen(() -> true, () -> true);
       var reader =
           new PortUser(
               client,
@@ -397,7 +397,7 @@ class HttpRegistryIT {
   @Test
   void a_node_that_has_just_started_gives_prometheus_no_list() throws Exception {
     try (var port = startingPort(Duration.ofHours(1))) {
-      port.serveWhen(() -> true);
+      port.serveWhen(() -> true, () -> true);
       var reader = new PortUser(client, "http://" + HostPort.of(port.address()), user.headers());
 
       assertThat(reader.send("GET /v1/names").status()).isEqualTo(200);

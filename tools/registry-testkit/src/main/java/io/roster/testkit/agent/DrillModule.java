@@ -4,8 +4,10 @@ import io.roster.core.identity.NodeName;
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.internal.health.LiveView;
+import io.roster.node.log.internal.LogHealth;
 import io.roster.testkit.internal.UsedHeap;
 import io.roster.worker.ModuleContext;
+import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
@@ -59,8 +61,20 @@ public final class DrillModule implements NodeModule {
         });
   }
 
-  /** The master comes first. Empty while copies are missing. */
+  /**
+   * The master comes first. Empty while copies are missing. Where Hazelcast is not needed, the
+   * members that are in service take its place, and the voters' leader that of the master.
+   */
   private static Stream<NodeName> hazelcastMembers(RosterNode node) {
-    return node.hasAllCopies() ? ((LiveView) node.view()).hazelcastMembers().stream() : Stream.of();
+    var view = (LiveView) node.view();
+    if (view.parts().arbiter().isNeeded()) {
+      return node.hasAllCopies() ? view.hazelcastMembers().stream() : Stream.of();
+    }
+    String leader = view.parts().log().map(LogHealth::leader).orElse("");
+    return view.members().members().stream()
+        .filter(it -> it.isUp() && it.linked() && !leader.isEmpty())
+        .sorted(Comparator.comparing(it -> !it.name().equals(leader)))
+        .map(it -> new NodeName(it.name()))
+        .filter(it -> !view.parts().sickNodes().isAside(it));
   }
 }

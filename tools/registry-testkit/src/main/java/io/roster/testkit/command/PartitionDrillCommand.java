@@ -44,8 +44,8 @@ import picocli.CommandLine.Option;
           + " An overlap is excused if the old owner's JVM stalled for a second.",
       "With --fault, programs outside hold leases over HTTP and Java instead. None may be lost,"
           + " overlap as a leader, or be reported as gone.",
-      "With --fault loss, flap or slow, one node stays sick, and then Hazelcast's master. From ten"
-          + " seconds on, 99 of 100 requests to the others must succeed within a second.",
+      "With --fault loss, flap or slow, one node stays sick, and then Hazelcast's master or the"
+          + " voters' leader. From ten seconds on, 99 of 100 requests to the others must succeed within a second.",
       "Cuts with Linux network namespaces and nftables. Without them, it relays the nodes' traffic"
           + " on loopback and cuts it there, which needs no root and no tools."
     })

@@ -25,12 +25,18 @@ public record HazelcastChecks(NodeParts parts) {
   }
 
   private Check versions() {
+    if (!parts.arbiter().isNeeded()) {
+      return new Check("versions equal", true, NodeReadiness.NOT_NEEDED);
+    }
     var members = parts.membership().members();
     return new Check(
         "versions equal", !HazelcastVersion.areMixed(members), HazelcastVersion.describe(members));
   }
 
   private Check copies() {
+    if (!parts.arbiter().isNeeded()) {
+      return new Check("all copies", true, "the cluster has no workers");
+    }
     if (SickNodes.of(parts.system()).isExcluded(parts.system().node().name())) {
       return new Check("all copies", true, Doctor.WARNING + "this node is set aside; ask another");
     }

@@ -12,6 +12,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessInfo;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.internal.udp.GossipPulse;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView;
 import io.roster.node.admin.picture.ClusterPicture;
@@ -21,11 +22,13 @@ import io.roster.node.config.HostPort;
 import io.roster.node.fleet.KeptStates.KeptState;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.internal.Views;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.names.Conflict;
 import io.roster.node.names.claim.Claim;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +45,10 @@ public record LiveView(
 
   /** The nodes in this node's Hazelcast cluster, with the master first. */
   public List<NodeName> hazelcastMembers() {
-    return parts.arbiter().membersByAge().stream().map(Views::nameOf).toList();
+    return parts.arbiter().member().stream()
+        .flatMap(it -> it.membersByAge().stream())
+        .map(Views::nameOf)
+        .toList();
   }
 
   @Override
@@ -66,7 +72,8 @@ public record LiveView(
     var inArbiter = Set.copyOf(parts.arbiter().members());
     var pulse = parts.membership().pulse();
     var known = parts.membership().members();
-    var foreigners = parts.arbiter().foreignMembers();
+    var member = parts.arbiter().member();
+    var foreigners = member.map(HazelcastArbiter::foreignMembers).orElse(List.of());
     var unknown =
         UnknownMembers.of(known, inArbiter).stream()
             .map(
@@ -77,20 +84,20 @@ public record LiveView(
                         parts.transport().peers().contains(id)));
     var rows =
         Stream.of(
-                known.stream().map(member -> row(member, inArbiter, pulse)),
+                known.stream().map(it -> row(it, inArbiter, pulse)),
                 unknown,
                 foreigners.stream().map(MemberRow::foreign))
             .flatMap(part -> part)
             .sorted(Comparator.comparing(MemberRow::name).thenComparingLong(MemberRow::incarnation))
             .toList();
-    var differing = parts.arbiter().disagreement();
+    var differing = member.map(HazelcastArbiter::disagreement).orElse(Duration.ZERO);
     return new Members(
         self.name().value(),
         self.incarnation(),
         rows,
         differing.isZero() && foreigners.isEmpty(),
         differing.toMillis(),
-        parts.arbiter().rebuilds(),
+        member.map(HazelcastArbiter::rebuilds).orElse(0L),
         pulse.localHealth());
   }
 
@@ -207,7 +214,9 @@ public record LiveView(
         metadata.arbiterReady(),
         metadata.leaving(),
         metadata.weight(),
-        List.copyOf(metadata.roles()),
+        metadata.roles().stream()
+            .filter(it -> !it.equals(ReleasedPeers.MEMORY_STORE_ROLE))
+            .toList(),
         metadata.protocols().oldest(),
         metadata.protocols().newest());
   }

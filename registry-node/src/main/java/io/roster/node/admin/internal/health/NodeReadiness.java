@@ -11,6 +11,8 @@ import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.SeedSearch;
+import io.roster.node.fleet.internal.side.Standing;
+import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.log.internal.LogHealth;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +31,11 @@ import java.util.stream.Stream;
 /** Evaluates the readiness checks. A node that was ready can become not ready. Thread-safe. */
 public final class NodeReadiness {
 
+  static final String NOT_NEEDED =
+      "Hazelcast is not needed, because the cluster has voters and keeps no workers in memory";
+  private static final String NOT_JOINED = "Hazelcast has not joined yet";
+
+  private static final Set<String> OF_WORKERS = Set.of("arbiter", "healed", "workers");
   private static final String QUORUM = "quorum";
   private static final String LOG = "log";
 
@@ -37,10 +45,14 @@ public final class NodeReadiness {
   /** How long it waits for voters to be removed. */
   private static final Duration REMOVAL_WAIT = Duration.ofSeconds(30);
 
+  /** How long it waits for most voters to share the memory store. */
+  private static final Duration VOTERS_WAIT = Duration.ofSeconds(30);
+
   private final NodeParts parts;
   private final long startNanos;
   private final SeedSearch seeds;
   private volatile boolean wasReady;
+  private volatile boolean hadStore;
 
   public NodeReadiness(NodeParts parts, boolean hasSeeds) {
     this.parts = parts;
@@ -55,13 +67,25 @@ public final class NodeReadiness {
     return Readiness.of(checks.toList()).failing();
   }
 
+  /** Like being ready, but the voters' names wait neither for Hazelcast nor for the workers. */
+  public boolean servesNames() {
+    boolean needsAll = parts.arbiter().decidesNames() || !parts.quorum().enabled();
+    return now().checks().stream()
+        .allMatch(it -> it.ok() || (!needsAll && OF_WORKERS.contains(it.name())));
+  }
+
+  public boolean hasBeenReady() {
+    return wasReady || now().ready();
+  }
+
   Readiness now() {
     var replaced = replaced();
     // A replaced node has a stale view, and its parts are closing.
     if (!replaced.ok()) {
       return Readiness.of(List.of(replaced));
     }
-    var checks = new ArrayList<>(List.of(replaced, joined(), linked(), arbiter(), healed()));
+    var checks = new ArrayList<>(List.of(replaced, joined(), linked()));
+    checks.addAll(hazelcast());
     var store = parts.fleet().admin().storeStatus();
     store.map(NodeReadiness::side).ifPresent(checks::add);
     var quorum = parts.quorum();
@@ -69,9 +93,7 @@ public final class NodeReadiness {
       checks.add(quorum(quorum, store.isPresent()));
     }
 
-    if (!parts.fleet().admin().standIn().isReady()) {
-      checks.add(new Check("workers", false, "has not yet found the workers of its cluster"));
-    }
+    obstacleOfWorkers().ifPresent(it -> checks.add(new Check("workers", false, it)));
     // Only at the start: otherwise a heal would take both sides away from their load balancer.
     List<NodeId> unheard = wasReady ? List.of() : peersWithMissingNames();
     Optional<String> obstacle = wasReady ? Optional.empty() : obstacleInLog(!unheard.isEmpty());
@@ -89,6 +111,25 @@ public final class NodeReadiness {
       wasReady = true;
     }
     return readiness;
+  }
+
+  private Optional<String> obstacleOfWorkers() {
+    var arbiter = parts.arbiter();
+    var fleet = parts.fleet().admin();
+    // Until the node has moved to the log, another check names the cause.
+    if (!fleet.standIn().isReady() && (arbiter.member().isPresent() || arbiter.wasDormant())) {
+      return Optional.of("has not yet found the workers of its cluster");
+    }
+    // The first node with workers makes the others start Hazelcast, and its calls need them.
+    boolean awaitsVoters =
+        !wasReady
+            && !parts.hasDatabase()
+            && arbiter.isNeeded()
+            && parts.logVersion().isPresent()
+            && parts.services().quorum().isHeld()
+            && fleet.standing() == Standing.JOINING
+            && parts.system().ticker().nowNanos() - startNanos < VOTERS_WAIT.toNanos();
+    return Optional.of(fleet.side().describeJoining()).filter(_ -> awaitsVoters);
   }
 
   /** The names arrive through the log. A single voter has no peer whose names it could lack. */
@@ -146,7 +187,7 @@ public final class NodeReadiness {
     };
   }
 
-  /** Like Hazelcast, the quorum is needed for names, also where workers do not need it. */
+  /** The quorum is needed for names, also where workers do not need it. */
   static Check quorum(QuorumHealth quorum, boolean hasDatabase) {
     if (quorum.held()) {
       return new Check(QUORUM, true, "it " + quorum.count());
@@ -214,10 +255,37 @@ public final class NodeReadiness {
     return problem == null ? "" : " (" + problem.reason() + ")";
   }
 
-  private Check arbiter() {
+  private List<Check> hazelcast() {
+    var arbiter = parts.arbiter();
+    if (!arbiter.isNeeded()) {
+      return passed(NOT_NEEDED);
+    }
+    var checks =
+        arbiter
+            .member()
+            .map(it -> List.of(arbiter(it), healed(it)))
+            .orElseGet(
+                () ->
+                    List.of(
+                        new Check("arbiter", false, NOT_JOINED),
+                        healed(Duration.ZERO, List.of(), List.of())));
+    if (checks.stream().allMatch(Check::ok)) {
+      hadStore = true;
+    } else if (wasReady && !hadStore && arbiter.wasDormant()) {
+      // Otherwise the first node with workers would take all others out of service.
+      return passed("Hazelcast is starting for the first workers");
+    }
+    return checks;
+  }
+
+  private static List<Check> passed(String detail) {
+    return List.of(new Check("arbiter", true, detail), new Check("healed", true, detail));
+  }
+
+  private Check arbiter(HazelcastArbiter member) {
     boolean hasDatabase = parts.hasDatabase();
     // Before isReady, because this wait ends after the member has joined.
-    if (parts.arbiter().isWaitingForVersion()) {
+    if (member.isWaitingForVersion()) {
       // With a database, workers do not need Hazelcast, and other nodes register the names.
       return new Check(
           "arbiter",
@@ -225,33 +293,31 @@ public final class NodeReadiness {
           "waiting until no other version runs: "
               + HazelcastVersion.describe(parts.membership().members()));
     }
-    boolean ready = parts.arbiter().isReady();
+    boolean ready = member.isReady();
     // Only a node that has just joined waits for the copies. That holds a rolling restart, while
     // the survivors of a crash stay ready.
-    if (ready && !hasDatabase && !parts.arbiter().hasReceivedCopies()) {
+    if (ready && !hasDatabase && !member.hasReceivedCopies()) {
       return new Check("arbiter", false, "waiting for its copies of the states");
     }
     return new Check(
         "arbiter",
         ready,
-        ready
-            ? "Hazelcast has joined, " + parts.arbiter().members().size() + " members"
-            : "Hazelcast has not joined yet");
+        ready ? "Hazelcast has joined, " + member.members().size() + " members" : NOT_JOINED);
   }
 
-  private Check healed() {
-    var missing = parts.arbiter().workingWithout();
-    if (!missing.isEmpty() && parts.arbiter().foreignMembers().isEmpty()) {
+  private Check healed(HazelcastArbiter member) {
+    var missing = member.workingWithout();
+    if (!missing.isEmpty() && member.foreignMembers().isEmpty()) {
       return new Check(
           "healed",
           true,
           "Hazelcast lacks " + missing + "; its larger part stores names and workers");
     }
     var unknown =
-        UnknownMembers.of(parts.membership().members(), parts.arbiter().members()).stream()
+        UnknownMembers.of(parts.membership().members(), member.members()).stream()
             .map(NodeId::toString)
             .toList();
-    return healed(parts.arbiter().disagreement(), unknown, parts.arbiter().foreignMembers());
+    return healed(member.disagreement(), unknown, member.foreignMembers());
   }
 
   /**

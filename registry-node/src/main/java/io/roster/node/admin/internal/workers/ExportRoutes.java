@@ -167,6 +167,7 @@ public final class ExportRoutes {
 
   /** A node that has just started may still be finding out whether there is an upgrade. */
   private ExportAccess access() throws InterruptedException {
+    parts.fleet().admin().store().require();
     var _ =
         Waits.poll(() -> parts.fleet().admin().exportAccess().isPresent(), START_POLL, START_WAIT);
     return parts

@@ -188,7 +188,8 @@ public final class MembersCommand implements RosterCommand {
       return member.arbiterReady() ? "member" : "joining";
     }
     // A member whose Hazelcast has not joined yet does not count as a disagreement.
-    return member.isUp() && !member.arbiterReady() ? "starting" : "-";
+    boolean isStarting = member.isUp() && !member.arbiterReady() && !member.arbiter().isEmpty();
+    return isStarting ? "starting" : "-";
   }
 
   private static String link(NodeView.MemberRow member) {

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.fleet.internal.side.StoreGuests;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.StoreDemand;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
 import java.time.Duration;
@@ -178,6 +179,11 @@ public final class GuestPartitions implements MemoryPartitions {
   @Override
   public void holdWhile(BooleanSupplier condition) {
     own.holdWhile(condition);
+  }
+
+  @Override
+  public StoreDemand demand() {
+    return own.demand();
   }
 
   @Override

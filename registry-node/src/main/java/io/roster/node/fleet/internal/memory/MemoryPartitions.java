@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.memory;
 
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.StoreDemand;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import java.util.List;
@@ -54,6 +55,10 @@ public interface MemoryPartitions {
 
   /** While {@code condition} is true, this node neither founds nor uses the store. */
   default void holdWhile(BooleanSupplier condition) {}
+
+  default StoreDemand demand() {
+    return StoreDemand.NONE;
+  }
 
   /** Reports the partitions that may have lost acknowledged writes. */
   default void onLoss(Consumer<IntPredicate> listener) {}

@@ -70,6 +70,16 @@ public final class WorkersFile {
     return names;
   }
 
+  /** Whether the file may have workers that are not stopped. Reads it. */
+  public boolean hasWorkers() {
+    try {
+      return readWorkers().stream()
+          .anyMatch(it -> it.getStatus() != DesiredStatus.DESIRED_STATUS_STOPPED);
+    } catch (IOException _) {
+      return true; // the first update reports it
+    }
+  }
+
   /**
    * The first call that succeeds gives the store what the files have, and returns true. Each call
    * saves the report in the background.

@@ -31,8 +31,15 @@ public final class StoreReader {
     return !standIn.isActive() && source.isUp();
   }
 
-  /** Before a node has joined the memory store, "not found" would be a guess. */
-  <T> T read(StoreClient.Query<T> query) {
+  /**
+   * Before a node has joined the memory store, "not found" would be a guess.
+   *
+   * @param none the result of an empty store
+   */
+  <T> T find(StoreClient.Query<T> query, T none) {
+    if (!standIn.isActive() && source.isDormant()) {
+      return none;
+    }
     return read(store -> Optional.of(query.on(store)), Optional.<T>empty())
         .orElseThrow(() -> new IllegalStateException("node " + self + " has not joined the store"));
   }

@@ -75,7 +75,7 @@ public final class WorkerInspector {
 
   /** Reads the store. This node does not need the worker's type. */
   public Optional<StoredWorker> find(ProcessName name) {
-    return reader.read(store -> load(store, name));
+    return reader.find(store -> load(store, name), Optional.empty());
   }
 
   private Optional<StoredWorker> load(WorkerStore store, ProcessName name) throws StoreException {
@@ -129,7 +129,7 @@ public final class WorkerInspector {
 
   /** Reads one page of names from the store, in the order of their UTF-8 bytes. */
   public List<ProcessName> withDeadLetters(String after, int limit) {
-    return reader.read(store -> store.labelled(Labels.DEAD, after, limit));
+    return reader.find(store -> store.labelled(Labels.DEAD, after, limit), List.of());
   }
 
   /** Asks the worker to retry or discard a dead letter, and waits until it has stored that. */

@@ -34,7 +34,8 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
     if (declared.isPresent()) {
       return declared.get().type().equals(type);
     }
-    return name.value().startsWith(type + "/") && reader.read(store -> store.exists(type, name));
+    return name.value().startsWith(type + "/")
+        && reader.find(store -> store.exists(type, name), false);
   }
 
   public List<String> ids(String type, String prefix, String after, int limit) {
@@ -46,13 +47,14 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
     boolean isFirstPage = BY_BYTES.compare(after, prefix) < 0;
     if (isFirstPage
         && Utf8.encodedLength(start) <= TEXT_BYTES_MAX
-        && reader.read(store -> store.exists(type, new ProcessName(start)))) {
+        && reader.find(store -> store.exists(type, new ProcessName(start)), false)) {
       ids.add(prefix);
     }
     for (String last = isFirstPage ? start : type + "/" + after; ids.size() < limit; ) {
       String from = last;
       int count = Math.min(PAGE_MAX, limit - ids.size() + 100); // some may be deleted
-      List<WorkerStore.Listed> page = reader.read(store -> store.scan(type, from, count));
+      List<WorkerStore.Listed> page =
+          reader.find(store -> store.scan(type, from, count), List.of());
       page.stream()
           .filter(row -> !row.isDeleted() && row.name().value().startsWith(start))
           .limit(limit - ids.size())
@@ -69,7 +71,9 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
     checkLimit(limit);
     checkText("an id", after);
     String label = Labels.tag(type, tag);
-    return reader.read(store -> store.labelled(label, type + "/" + after, limit)).stream()
+    return reader
+        .find(store -> store.labelled(label, type + "/" + after, limit), List.<ProcessName>of())
+        .stream()
         .map(name -> idOf(type, name))
         .toList();
   }

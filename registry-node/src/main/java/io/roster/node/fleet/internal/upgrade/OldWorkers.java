@@ -17,9 +17,11 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What a new node can tell about the workers of the old nodes. Thread-safe. */
-public record OldWorkers(Upgrade upgrade, Upgrade.Host host, DesiredList list, RecordStore old)
+public record OldWorkers(
+    Upgrade upgrade, Upgrade.Host host, DesiredList list, Supplier<Optional<RecordStore>> old)
     implements StandIn.Listing {
 
   /** The process of a worker on an old node. */
@@ -82,7 +84,7 @@ public record OldWorkers(Upgrade upgrade, Upgrade.Host host, DesiredList list, R
 
   @Override
   public List<Kept.Summary> kept() {
-    return (upgrade.isUnderWay() ? old.findKept() : List.<WorkerRecord>of())
+    return (upgrade.isUnderWay() ? old.get().orElseThrow().findKept() : List.<WorkerRecord>of())
         .stream()
             .flatMap(
                 record ->

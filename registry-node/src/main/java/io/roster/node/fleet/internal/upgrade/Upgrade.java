@@ -25,6 +25,7 @@ import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreDemand;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -53,7 +55,8 @@ import org.slf4j.Logger;
  * </pre>
  *
  * <p>Each node polls the marker until it is {@code FRESH} or {@code DONE}. The oldest member moves
- * it, and runs the {@link RecordConversion}.
+ * it, and runs the {@link RecordConversion}. While the store is dormant, there are neither old
+ * nodes nor workers. The node then switches without the marker, and sets it when the store starts.
  */
 public final class Upgrade implements StandIn {
 
@@ -98,17 +101,21 @@ public final class Upgrade implements StandIn {
   /**
    * The surroundings that exist before the fleet.
    *
+   * @param old empty until the store has been started
    * @param refuseOldNodes keeps them out of the cluster from then on
    * @param hasSeeds whether the node should look for others before it decides alone
    */
   public record Setup(
-      RecordStore old, Membership membership, Runnable refuseOldNodes, boolean hasSeeds) {}
+      Supplier<Optional<RecordStore>> old,
+      StoreDemand demand,
+      Membership membership,
+      Runnable refuseOldNodes,
+      boolean hasSeeds) {}
 
   public final OldWorkers workers;
 
   private final Setup setup;
   private final Host host;
-  private final RecordStore old;
   private final DesiredList list;
   private final Forwarder forwarder;
   private final SeedSearch seeds;
@@ -132,14 +139,13 @@ public final class Upgrade implements StandIn {
   public Upgrade(Setup setup, Host host) {
     this.setup = setup;
     this.host = host;
-    old = setup.old();
     seeds = new SeedSearch(setup.hasSeeds(), System.nanoTime());
     list =
         new DesiredList(
             host,
             peer ->
                 !SHARDED_MEMORY_STORE.isIn(host.transport().protocol(peer.name())) || isUnderWay());
-    workers = new OldWorkers(this, host, list, old);
+    workers = new OldWorkers(this, host, list, setup.old());
     forwarder = new Forwarder(this, host, list);
     thread = Thread.ofPlatform().daemon().name("upgrade@" + self().name()).unstarted(this::run);
   }
@@ -190,12 +196,24 @@ public final class Upgrade implements StandIn {
         problem = Optional.of(String.valueOf(e.getMessage()));
       }
       try {
+        if (mayRun) {
+          setup.demand().awaitStart();
+        }
         Thread.sleep(
             progress == Progress.WAITING && !oldNodes(Member::isUp).isEmpty() ? TICK : POLL);
       } catch (InterruptedException e) {
         return;
       }
     }
+  }
+
+  private boolean isOldUsable() {
+    return setup.old().get().filter(RecordStore::isUsable).isPresent();
+  }
+
+  /** For the steps after {@link #isOldUsable}. */
+  private RecordStore old() {
+    return setup.old().get().orElseThrow();
   }
 
   private void report(String next) {
@@ -208,16 +226,21 @@ public final class Upgrade implements StandIn {
   /** Returns true when nothing is left to do. */
   private boolean step() throws StoreException {
     hasMetOld |= !oldNodes(it -> it.state() != MemberState.LEFT).isEmpty();
-    if (progress == null && !mayRun && !hasMetOld && host.knowsShards()) {
+    boolean isSeeking = seeds.isWaiting(setup.membership(), System.nanoTime());
+    if (hasMetOld) {
+      setup.demand().require(); // even if they have failed, because only the marker can decide
+    } else if (progress == null
+        && !mayRun
+        && (host.knowsShards() || (!isSeeking && setup.demand().isDormant()))) {
       switchToShards(List.of()); // its callers need not wait for Hazelcast
     }
-    if (seeds.isWaiting(setup.membership(), System.nanoTime()) || !old.isUsable()) {
+    if (isSeeking || !isOldUsable()) {
       return false;
     }
-    Progress stored = old.mark(hasMetOld && !mayRun ? Progress.WAITING : Progress.FRESH);
+    Progress stored = old().mark(hasMetOld && !mayRun ? Progress.WAITING : Progress.FRESH);
     if (stored == Progress.FRESH && isUnderWay()) {
       // A node that began alone has brought its marker along.
-      var _ = old.advance(stored, requireNonNull(progress));
+      var _ = old().advance(stored, requireNonNull(progress));
       return false;
     }
     Progress now = mayRun && stored != Progress.DONE ? Progress.FRESH : stored;
@@ -242,30 +265,30 @@ public final class Upgrade implements StandIn {
       report("the old nodes %s have failed and may return; %s".formatted(failed, ADVICE));
     } else if (!list.isLoaded()) {
       report("no node has the list of the old nodes; " + ADVICE);
-    } else if (old.isOldestMember() && !old.hasOldMember()) {
+    } else if (old().isOldestMember() && !old().hasOldMember()) {
       refuseOldNodes();
-      var _ = old.advance(Progress.WAITING, Progress.CONVERTING);
+      var _ = old().advance(Progress.WAITING, Progress.CONVERTING);
     }
   }
 
   private void convert(Progress now) throws StoreException {
     refuseOldNodes();
-    if (old.hasOldMember()) {
+    if (old().hasOldMember()) {
       report("an old node is still a member of Hazelcast; stop it");
       return;
     }
     isStoreHeld = false;
-    if (!old.isOldestMember() || !list.isAgreed()) {
+    if (!old().isOldestMember() || !list.isAgreed()) {
       conversion = null;
       return;
     }
     RecordConversion work =
         conversion == null
-            ? new RecordConversion(old, list.table, workers::isId, host)
+            ? new RecordConversion(old(), list.table, workers::isId, host)
             : conversion;
     conversion = work;
     // After a pause, another node may have finished, and workers may have been deleted since.
-    while (work.hasNext() && !isClosed && old.isUsable() && old.mark(now) == now) {
+    while (work.hasNext() && !isClosed && old().isUsable() && old().mark(now) == now) {
       work.step();
       converted = ", " + work.progress();
       problem = Optional.empty();
@@ -276,9 +299,9 @@ public final class Upgrade implements StandIn {
       report(
           "%d states are missing, and the failed nodes %s may have them; %s"
               .formatted(work.lost(), failed, ADVICE));
-    } else if (!work.hasNext() && old.mark(now) == now) {
+    } else if (!work.hasNext() && old().mark(now) == now) {
       work.finish();
-      if (old.advance(now, Progress.DONE)) {
+      if (old().advance(now, Progress.DONE)) {
         LOG.info("upgrade: converted {}", work.progress());
       }
     }
@@ -293,7 +316,7 @@ public final class Upgrade implements StandIn {
       switchToShards(now == Progress.DONE ? host.store().headers() : List.of());
     }
     if (now == Progress.DONE) {
-      old.clear();
+      old().clear();
     } else {
       setup.membership().subscribe(event -> onMemberOfFresh(event.member()));
     }
@@ -351,10 +374,10 @@ public final class Upgrade implements StandIn {
     }
     List<NodeName> up = oldNodes(Member::isUp);
     checkState(up.isEmpty(), "expected no old node to be up, got: %s", up);
-    checkState(old.isUsable(), "expected Hazelcast to see most nodes, got: fewer; try again");
+    checkState(isOldUsable(), "expected Hazelcast to see most nodes, got: fewer; try again");
     var _ =
-        old.advance(Progress.WAITING, Progress.FORCED)
-            || old.advance(Progress.CONVERTING, Progress.FORCED);
+        old().advance(Progress.WAITING, Progress.FORCED)
+            || old().advance(Progress.CONVERTING, Progress.FORCED);
   }
 
   @Override
@@ -429,12 +452,17 @@ public final class Upgrade implements StandIn {
 
   @Override
   public boolean offer(ShardId shard, ShardEnvelope envelope) {
+    if (!isActive() && setup.demand().isDormant()) {
+      envelope.fail(new CallFailure.NoSuchName(envelope.worker()));
+      return true;
+    }
     return isActive() && forwarder.offer(shard, envelope);
   }
 
   @Override
   public boolean offer(FleetRequest request) {
-    return isActive() && forwarder.offer(request);
+    // A dormant store has no worker to stop, and a stop that waited would hit a later one.
+    return isActive() ? forwarder.offer(request) : setup.demand().isDormant();
   }
 
   /** Whether an old node would act on a change of the list. */

@@ -54,6 +54,9 @@ final class PeerHealth {
   private final Set<Symptom> accusation = EnumSet.noneOf(Symptom.class);
   private Member member;
 
+  /** Whether its current run has announced a Hazelcast member. With voters, it may need none. */
+  private boolean hasStore;
+
   /** The end of its start, in which it may be slow. */
   private long warmAt;
 
@@ -73,6 +76,7 @@ final class PeerHealth {
   PeerHealth(Member member, HealthSettings times, long now) {
     this.member = member;
     this.times = times;
+    hasStore = member.metadata().arbiterAddress().isPresent();
     control = new RoundTrips(times, now);
     data = new RoundTrips(times, now);
     store = new RoundTrips(times, now);
@@ -98,6 +102,10 @@ final class PeerHealth {
     if (!next.id().equals(member.id())) {
       onRestart(now);
     }
+    if (!hasStore && next.metadata().arbiterAddress().isPresent()) {
+      hasStore = true;
+      beginStart(now); // Hazelcast is the slowest part of a start, even if it comes much later
+    }
     member = next;
     awaitsStore |= !member.metadata().arbiterReady();
 
@@ -108,9 +116,14 @@ final class PeerHealth {
     }
   }
 
-  private void onRestart(long now) {
+  private void beginStart(long now) {
     startedAt = now;
     warmAt = now + times.memory();
+  }
+
+  private void onRestart(long now) {
+    beginStart(now);
+    hasStore = false;
     distance = times.far();
     outages.wasCrash();
     if (isAccused() && accusedAt > aliveUntil && !outages.isFlapping()) {
@@ -121,11 +134,13 @@ final class PeerHealth {
     probation = Math.min(probation, times.probation(1));
   }
 
-  /** A start ends soon after Hazelcast and the links work at both ends. */
+  /** A start ends soon after the links work, and Hazelcast at both ends if the peer runs it. */
   void onReply(long took, long now) {
     distance = Math.min(distance, took);
     promptness.waited(control.waited(now), now);
-    if (member.metadata().arbiterReady() && !awaitsStore) {
+    boolean needsNoStore =
+        !hasStore && ClusterFeature.OPTIONAL_HAZELCAST.isIn(member.metadata().protocols().newest());
+    if (needsNoStore || (member.metadata().arbiterReady() && !awaitsStore)) {
       warmAt = Math.min(warmAt, now + times.slow());
     }
   }

@@ -33,7 +33,7 @@ class MembersCommandTest {
         "10.0.0.1:7001",
         "",
         up,
-        "",
+        "10.0.0.1:7301",
         inArbiter,
         inArbiter,
         leaving,
@@ -92,6 +92,17 @@ class MembersCommandTest {
         new Members("a", 7, List.of(member("b", "alive", 5, 1_234, false, false)), true, 0, 0, 0);
 
     assertThat(text(members)).containsPattern("1\\.2 ms +up +starting");
+  }
+
+  @Test
+  void a_member_that_needs_no_hazelcast_is_not_starting() {
+    var row =
+        new MemberRow(
+            "b", 7, "alive", 5, 1_234, "", "", true, "", false, false, false, 1, List.of(), 1, 1);
+
+    assertThat(text(new Members("a", 7, List.of(row), true, 0, 0, 0)))
+        .containsPattern("1\\.2 ms +up +- ")
+        .contains("no node runs Hazelcast");
   }
 
   @Test

@@ -30,6 +30,7 @@ import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreDemand;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.fleet.internal.upgrade.format.DesiredTable;
@@ -72,7 +73,10 @@ class UpgradeTest {
   private final FakeHost host = new FakeHost();
   private final AtomicBoolean refusesOld = new AtomicBoolean();
   private final Upgrade upgrade =
-      new Upgrade(new Upgrade.Setup(old, gossip, () -> refusesOld.set(true), false), host);
+      new Upgrade(
+          new Upgrade.Setup(
+              () -> Optional.of(old), StoreDemand.NONE, gossip, () -> refusesOld.set(true), false),
+          host);
 
   @AfterEach
   void stop() {

@@ -5,7 +5,9 @@ import static io.roster.node.health.internal.protocol.JudgedCluster.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.NodeMetadata;
 import io.roster.net.wire.ClusterFeature;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
@@ -178,6 +180,36 @@ class HealthMachineTest {
     cluster.run(20_000);
 
     assertThat(cluster.everSick).isEmpty();
+  }
+
+  @Test
+  void a_node_without_hazelcast_is_judged_soon_after_its_links_work() {
+    var _ = startWithoutHazelcast(2);
+
+    cluster.afflict(2, SLOW);
+    cluster.run(5_000);
+
+    assertAside(2, Symptom.SLOW_REPLIES);
+  }
+
+  @Test
+  void a_node_may_be_slow_while_it_starts_hazelcast_for_the_first_workers() {
+    NodeMetadata before = startWithoutHazelcast(2);
+
+    cluster.announces(2, before.withArbiter(InetSocketAddress.createUnresolved("localhost", 1)));
+    cluster.afflict(2, SLOW);
+    cluster.run(20_000);
+
+    assertThat(cluster.everSick).isEmpty();
+  }
+
+  private NodeMetadata startWithoutHazelcast(int node) {
+    var metadata =
+        JudgedCluster.metadata(ClusterFeature.OPTIONAL_HAZELCAST.since()).withoutArbiter();
+    cluster.storeOutcome = HealthInput.Outcome.SKIPPED;
+    cluster.startsWith(node, metadata);
+    cluster.run(4_000);
+    return metadata;
   }
 
   @Test

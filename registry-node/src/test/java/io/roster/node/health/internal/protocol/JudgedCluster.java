@@ -173,6 +173,10 @@ final class JudgedCluster {
   /** Announces a new run of the node. */
   void startsWith(int node, NodeMetadata metadata) {
     incarnations[node]++;
+    announces(node, metadata);
+  }
+
+  void announces(int node, NodeMetadata metadata) {
     others(node).forEach(it -> input(it, 0, change(node, MemberState.ALIVE, metadata)));
   }
 

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.host.storage;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
+import io.roster.net.internal.Waits;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.memory.Census;
@@ -17,12 +18,15 @@ import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreDemand;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
@@ -47,6 +51,11 @@ public final class MemoryHost implements StoreHost {
   /** Longer than a failover. */
   private static final long OUTAGE_NANOS = Duration.ofSeconds(4).toNanos();
 
+  /** How long the first user of a dormant store waits for it. */
+  private static final Duration START_WAIT = Duration.ofSeconds(30);
+
+  private static final MemoryStatus EMPTY = new MemoryStatus(0, 0, Map.of(), 0, 0, 0, false);
+
   private static final int WAKES_MAX = 10_000;
 
   private static final Optional<String> FULL =
@@ -64,6 +73,7 @@ public final class MemoryHost implements StoreHost {
   private final Consumer<Kept.Summary> onKept;
   private final StoreUse use;
   private final MemoryPartitions partitions;
+  private final StoreDemand demand;
   private final LogLimit notices = LogLimit.everySeconds(10);
   private volatile boolean isClosed;
   private volatile Optional<String> problem = Optional.empty();
@@ -100,12 +110,31 @@ public final class MemoryHost implements StoreHost {
     this.onKept = onKept;
     this.use = use;
     partitions = store.partitions();
+    demand = partitions.demand();
     surveyNanos = loop.nowNanos() - SURVEY_NANOS;
   }
 
   @Override
   public void start() {
     partitions.onLoss(which -> loop.execute(() -> restore(which)));
+    if (file.filter(WorkersFile::hasWorkers).isPresent()) {
+      demand.require();
+    }
+  }
+
+  @Override
+  public void require() {
+    demand.require();
+    if (demand.wasDormant()) {
+      loop.execute(() -> {}); // ends its rest
+      BooleanSupplier isFound = () -> isClosed || store.census.report().isPresent();
+      var _ = Waits.pollUninterruptibly(isFound, MemoryClient.RETRY_DELAY, START_WAIT);
+    }
+  }
+
+  @Override
+  public boolean isDormant() {
+    return demand.isDormant();
   }
 
   /** Running workers have their states, which these partitions may have lost. */
@@ -159,6 +188,9 @@ public final class MemoryHost implements StoreHost {
   }
 
   public Optional<MemoryStatus> status() {
+    if (isDormant()) {
+      return Optional.of(EMPTY);
+    }
     return store
         .census
         .report()
@@ -175,6 +207,9 @@ public final class MemoryHost implements StoreHost {
   }
 
   public void acceptLoss() {
+    if (isDormant()) {
+      return;
+    }
     try {
       store.census.acceptLoss();
       var _ = store.census.survey(ShardLoop.nowMicros());
@@ -216,6 +251,10 @@ public final class MemoryHost implements StoreHost {
 
   @Override
   public void tick() {
+    if (isDormant()) {
+      var _ = loop.restIf(!standIn.isActive());
+      return;
+    }
     use.observe();
     boolean isUsable = !partitions.side().nodes().isEmpty();
     NodeTable.Side now = store.side();
@@ -270,6 +309,9 @@ public final class MemoryHost implements StoreHost {
   }
 
   private void onReport(Census.Report report) {
+    if (use.isUsed(report) || report.bytes() > 0) {
+      demand.require(); // also when no node with their types is up
+    }
     if (use.isUsed(report) && report.lost() > lost) {
       LOG.warn(
           "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",

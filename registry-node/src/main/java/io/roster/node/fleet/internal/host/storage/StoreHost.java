@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.storage;
 
 import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreDemand;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Instant;
@@ -17,6 +18,14 @@ public interface StoreHost {
   WorkerStore store();
 
   default void start() {}
+
+  /** Starts the store if it is dormant, and then waits for it, for a limited time. */
+  default void require() {}
+
+  /** See {@link StoreDemand#isDormant}. */
+  default boolean isDormant() {
+    return false;
+  }
 
   /** Runs on the part. */
   void tick();

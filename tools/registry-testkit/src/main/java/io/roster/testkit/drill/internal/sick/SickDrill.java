@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Keeps one node sick, and times the requests to the others. The sick node is first Hazelcast's
- * youngest member, and then its master. Each must return by itself. Not thread-safe.
+ * youngest member, and then its master; with voters, a follower and then their leader. Each must
+ * return by itself. Not thread-safe.
  *
  * <p>Clients of the other nodes register, lock, list, watch and call on a fixed schedule, so a
  * stall counts as often as users would meet it. The clients' log lists every late request.
@@ -64,7 +65,8 @@ public final class SickDrill {
     int sick = NetnsHosts.number(name);
     var healthy = stage.numbers().stream().filter(it -> it != sick).toList();
     JvmNode users = stage.startUsers("users-beside-" + name, SickUsers.class, healthy);
-    progress.accept("%s is sick%s".formatted(name, isMaster ? ", Hazelcast's master" : ""));
+    String office = plan.voters() > 0 ? ", the voters' leader" : ", Hazelcast's master";
+    progress.accept("%s is sick%s".formatted(name, isMaster ? office : ""));
     var result = stage.send(users, "measure", plan.hold().toMillis()).answer();
     while (!result.isDone()) {
       users.requireAlive();
