@@ -35,6 +35,7 @@ import io.roster.node.http.internal.HttpPort;
 import io.roster.node.http.internal.MessageRoutes;
 import io.roster.node.internal.Databases;
 import io.roster.node.internal.GossipSetup;
+import io.roster.node.internal.NameLoss;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
@@ -74,12 +75,12 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     var system = stops.push("processes", processes(gossipSetup.chooseId()));
     var transport = stops.push("link port", MemberLinks.bind(system.node(), options));
     transport.drawFrom(ByteBudget.of(system));
-    var replacedBy = new CompletableFuture<NodeId>();
+    var nameLoss = new CompletableFuture<NameLoss>();
 
     // gossip
     var gossipPart = stops.push("seed lookups", Part.start(system, "gossip"));
     var gossip =
-        stops.push("gossip", gossipSetup.start(system.node(), gossipPart, replacedBy::complete));
+        stops.push("gossip", gossipSetup.start(system.node(), gossipPart, nameLoss::complete));
 
     // links
     var links = stops.push("links", MemberLinks.start(system, transport, gossip));
@@ -140,7 +141,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
     // admin
     var parts =
-        new NodeParts(system, gossip, replacedBy, transport, arbiter, services, clients, http);
+        new NodeParts(system, gossip, nameLoss, transport, arbiter, services, clients, http);
     var admin = stops.push("admin", new Admin(options, parts, routes));
     admin.start(modules.messageClasses());
     NodeReadiness checks = admin.checks();

@@ -39,7 +39,7 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.http.internal.HttpPort;
-import io.roster.node.internal.GossipSetup;
+import io.roster.node.internal.NameLoss;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.NodeStopper;
@@ -560,7 +560,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
   private void stopOnFatalEvents() {
     Executor thread =
         task -> Thread.ofPlatform().daemon().name("watch@" + options.name()).start(task);
-    var _ = network().parts.replacedBy().thenAcceptAsync(this::onReplaced, thread);
+    var _ = network().parts.nameLoss().thenAcceptAsync(this::onNameLost, thread);
     system().whenExited(Part.supervisor(system()), why -> thread.execute(() -> onFailed(why)));
     thread.execute(this::stopIfRefused);
     var _ = services.fleet().admin().refusal().thenAcceptAsync(this::onRefused, thread);
@@ -568,15 +568,9 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
   }
 
   /** The other nodes now ignore this one, so it can neither move workers nor leave. */
-  private void onReplaced(NodeId by) {
-    if (by.incarnation() < id().incarnation()) {
-      String reason = GossipSetup.copyRefusal(by.name(), "(" + by + ")");
-      if (stopBecause(reason, network().stopper::stopSilently)) {
-        refused.complete(reason);
-      }
-    } else if (stopBecause(
-        by + " has replaced this node; rename one of them", network().stopper::stopSilently)) {
-      replaced.complete(by);
+  private void onNameLost(NameLoss loss) {
+    if (stopBecause(loss.reason(), network().stopper::stopSilently)) {
+      var _ = loss.isRefused() ? refused.complete(loss.reason()) : replaced.complete(loss.to());
     }
   }
 

@@ -26,7 +26,6 @@ import io.roster.node.admin.picture.LoadSampler;
 import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.internal.GossipSetup;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import java.net.BindException;
@@ -71,7 +70,7 @@ public final class Admin implements AutoCloseable {
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     scans = new NodeScans(parts);
     part = Part.start(parts.system(), "admin");
-    checks = new NodeReadiness(parts, GossipSetup.hasSeeds(options));
+    checks = new NodeReadiness(parts);
     picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
     view = new LiveView(parts, checks, expiry, picture);
     metrics = new NodeMetrics(parts.services().meters(), options.name().value());

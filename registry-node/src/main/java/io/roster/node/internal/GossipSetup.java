@@ -128,15 +128,15 @@ public final class GossipSetup implements AutoCloseable {
   }
 
   /** Tells the operator of a copy what to do. {@code which} identifies the real voter. */
-  public static String copyRefusal(NodeName name, String which) {
+  static String copyRefusal(NodeName name, String which) {
     return ("expected one voter named %s, got: another one %s, which still answers. To move that"
             + " voter, stop it first. If this machine is a clone, give it another --name and an"
             + " empty data directory")
         .formatted(name, which);
   }
 
-  /** Joins the cluster. {@code onReplaced} is called if another node has this node's name. */
-  public GossipMembership start(NodeId id, Part part, Consumer<NodeId> onReplaced)
+  /** Joins the cluster. {@code onLoss} is called if another node has this node's name. */
+  public GossipMembership start(NodeId id, Part part, Consumer<NameLoss> onLoss)
       throws IOException {
     var bind = new InetSocketAddress(options.bind(), options.gossipPort());
     var protocols = new ProtocolVersions(ClusterFeature.OLDEST, ClusterFeature.NEWEST);
@@ -153,7 +153,8 @@ public final class GossipSetup implements AutoCloseable {
             .withSeeds(this::findSeeds)
             .withBackground(part)
             .withVoters(name -> options.quorumVoters().contains(name) || list.get().contains(name))
-            .onSuperseded(onReplaced);
+            .onSuperseded(by -> onLoss.accept(new NameLoss(by, false)))
+            .onRefused(voter -> onLoss.accept(new NameLoss(voter, true)));
     var gossip = GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
     if (hasSeeds(options)) {
       new SeedWarning(part, seeds::find, () -> !isClosed && gossip.members().size() < 2, LOG::warn)

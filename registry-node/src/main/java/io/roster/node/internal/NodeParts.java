@@ -1,6 +1,5 @@
 package io.roster.node.internal;
 
-import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.membership.internal.udp.GossipMembership;
@@ -22,12 +21,12 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The running components of a node.
  *
- * @param replacedBy completes when gossip finds a newer node with this node's name
+ * @param nameLoss completes when gossip finds another node with this node's name
  */
 public record NodeParts(
     ProcessSystem system,
     GossipMembership membership,
-    CompletableFuture<NodeId> replacedBy,
+    CompletableFuture<NameLoss> nameLoss,
     NettyTransport transport,
     Arbiter arbiter,
     NodeServices services,

@@ -43,11 +43,11 @@ import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /** What applications use of a node. It is the same in production and in a test cluster. */
 public record NodeServices(
     NodePorts ports,
+    SeedSearch seeds,
     ByteBudget budget,
     TopicListeners listeners,
     MessageTypes types,
@@ -79,7 +79,8 @@ public record NodeServices(
         new NamesContext(system, transport, ports.beforeMonitors(), options.names().resolver());
     var tableEngine = new TableEngine(context, ports.names());
     boolean hasSeeds = GossipSetup.hasSeeds(options);
-    var setup = new Handover.Setup(options, ports.logFolder(), awaitsLinks(ports, hasSeeds));
+    var seeds = new SeedSearch(hasSeeds, system.ticker().nowNanos());
+    var setup = new Handover.Setup(options, ports.logFolder(), () -> awaitsLinks(ports, seeds));
     var handover = new Handover(context, tableEngine, setup);
     var names =
         stops.push("names", GlobalNames.start(context, tableEngine, handover, options.names()));
@@ -146,18 +147,16 @@ public record NodeServices(
     var own = stops.push("own session", new OwnSession(system.node(), registry));
     var locks = LockHolders.of(system);
     return new NodeServices(
-        ports, budget, listeners, types, names, handover, toolbox, fleet, meters, quorum, replica,
-        locks, registry, own);
+        ports, seeds, budget, listeners, types, names, handover, toolbox, fleet, meters, quorum,
+        replica, locks, registry, own);
   }
 
-  private static BooleanSupplier awaitsLinks(NodePorts ports, boolean hasSeeds) {
+  private static boolean awaitsLinks(NodePorts ports, SeedSearch seeds) {
     ProcessSystem system = ports.system();
-    var seeds = new SeedSearch(hasSeeds, system.ticker().nowNanos());
-    return () ->
-        seeds.isWaiting(ports.membership(), system.ticker().nowNanos())
-            || ports.membership().members().stream()
-                .filter(it -> it.isUp() && !it.id().equals(system.node()))
-                .anyMatch(it -> !ports.transport().isLinked(it.id()));
+    return seeds.isWaiting(ports.membership(), system.ticker().nowNanos())
+        || ports.membership().members().stream()
+            .filter(it -> it.isUp() && !it.id().equals(system.node()))
+            .anyMatch(it -> !ports.transport().isLinked(it.id()));
   }
 
   /** Serves the clients at {@code port}. {@code timers} end the polls of their watches. */

@@ -350,7 +350,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
       }
       case GossipEffect.Refused(Member voter) -> {
         LOG.error("{}: stopping gossip: {} answers at {}", id, voter.id(), voter.gossipAddress());
-        settings.onSuperseded.accept(voter.id());
+        settings.onRefused.accept(voter.id());
       }
       case GossipEffect.CopyFound(NodeId copy, var address) -> log.copyFound(copy, address);
     }

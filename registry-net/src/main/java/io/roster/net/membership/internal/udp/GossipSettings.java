@@ -32,6 +32,7 @@ public final class GossipSettings {
   Supplier<Keyring> nextKeys;
   Optional<Scheduler> background = Optional.empty();
   Consumer<NodeId> onSuperseded = node -> {};
+  Consumer<NodeId> onRefused = voter -> {};
   Predicate<NodeName> voters = name -> false;
 
   private GossipSettings(NodeId self, String cluster, Keyring keyring, InetSocketAddress bind) {
@@ -103,12 +104,15 @@ public final class GossipSettings {
     return this;
   }
 
-  /**
-   * Called on the gossip thread when another process has this node's name: a later one that takes
-   * it, or an earlier voter that keeps it. Must not block.
-   */
+  /** Called on the gossip thread when a later process takes this node's name. Must not block. */
   public GossipSettings onSuperseded(Consumer<NodeId> onSuperseded) {
     this.onSuperseded = onSuperseded;
+    return this;
+  }
+
+  /** Like {@link #onSuperseded}, but when a running voter keeps the name. */
+  public GossipSettings onRefused(Consumer<NodeId> onRefused) {
+    this.onRefused = onRefused;
     return this;
   }
 

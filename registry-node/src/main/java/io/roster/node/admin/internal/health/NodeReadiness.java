@@ -10,10 +10,10 @@ import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
-import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
+import io.roster.node.internal.NameLoss;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.log.internal.LogHealth;
 import io.roster.node.quorum.internal.QuorumHealth;
@@ -50,14 +50,12 @@ public final class NodeReadiness {
 
   private final NodeParts parts;
   private final long startNanos;
-  private final SeedSearch seeds;
   private volatile boolean wasReady;
   private volatile boolean hadStore;
 
-  public NodeReadiness(NodeParts parts, boolean hasSeeds) {
+  public NodeReadiness(NodeParts parts) {
     this.parts = parts;
     startNanos = parts.system().ticker().nowNanos();
-    seeds = new SeedSearch(hasSeeds, startNanos);
   }
 
   /** The failed checks that have no finding of their own in the verdict. */
@@ -201,17 +199,18 @@ public final class NodeReadiness {
   }
 
   private Check replaced() {
-    if (!parts.replacedBy().isDone()) {
+    if (!parts.nameLoss().isDone()) {
       return new Check("replaced", true, "no newer node has this name");
     }
-    NodeId by = parts.replacedBy().join();
-    String kind = by.compareTo(parts.system().node()) < 0 ? "a running voter" : "a newer node";
-    return new Check("replaced", false, "by " + by + ", " + kind + " with this name");
+    NameLoss loss = parts.nameLoss().join();
+    String kind = loss.isRefused() ? "a running voter" : "a newer node";
+    return new Check("replaced", false, "by " + loss.to() + ", " + kind + " with this name");
   }
 
   private Check joined() {
     long up = parts.membership().members().stream().filter(Member::isUp).count();
-    boolean waits = seeds.isWaiting(parts.membership(), parts.system().ticker().nowNanos());
+    boolean waits =
+        parts.services().seeds().isWaiting(parts.membership(), parts.system().ticker().nowNanos());
     return new Check(
         "joined",
         !waits,
