@@ -90,7 +90,7 @@ train_in_background() {
 
 # Adds to the array "options" what the command in the arguments needs to start its nodes from the cache.
 use_cache() {
-  [[ " $* " != *" --help "* && " $* " != *" -h "* ]] && cache_is_wanted || return 0
+  [[ " $* " != *" --help "* && " $* " != *" -h "* && " $* " != " node"*" --check"[\ =]* ]] && cache_is_wanted || return 0
   if ! cache_is_usable; then
     case "$1 ${2:-}" in
       # These measure nodes that start under load, and a training beside them would disturb that.

@@ -121,6 +121,7 @@ class ArchiveIT {
     assertThat(cache).hasParent(archive.work().resolve(".cache/roster"));
     assertThat(archive.run(environment, "drill bank").err()).isEmpty();
     assertThat(archive.run(environment, "node").out()).contains("-XX:AOTCache=" + cache);
+    assertThat(archive.run(environment, "node --check").out()).doesNotContain("AOTCache");
     assertThat(archive.run(environment, "demo").out()).contains("-Dnodes.classCache=" + cache);
     assertThat(lastValue(archive.run(environment, "cluster").out(), "-Droster.node.args="))
         .content()

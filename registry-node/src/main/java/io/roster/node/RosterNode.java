@@ -34,6 +34,7 @@ import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.ModulePath;
+import io.roster.node.config.internal.Preflight;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.groups.Groups;
@@ -135,6 +136,16 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
   public static RosterNode withoutPorts(
       NodeOptions options, NodeServices services, Runnable leave, Runnable crash) {
     return new RosterNode(options, services, leave, crash, null);
+  }
+
+  /**
+   * Internal: notes what a start with the modules that it finds would refuse, and returns their
+   * names.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public static List<String> dryRun(NodeOptions options, Preflight preflight) {
+    return new DryRun(options, preflight).run();
   }
 
   /**

@@ -81,13 +81,22 @@ public final class RouteTable implements AdminRoutes {
 
   /** Declares that the routes so far belong to modules. */
   void endModules() {
+    requireNoneReserved();
+    ofModules.addAll(entries);
+    entries.clear();
+  }
+
+  /**
+   * Checks the routes of modules.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public void requireNoneReserved() {
     for (Entry entry : entries) {
       if (List.of(RESERVED.getOrDefault(entry.method, "").split("\\s", -1)).contains(entry.path)) {
         throw taken(entry.method, entry.path);
       }
     }
-    ofModules.addAll(entries);
-    entries.clear();
   }
 
   /** Roster's own routes. */

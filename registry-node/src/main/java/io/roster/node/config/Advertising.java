@@ -8,6 +8,7 @@ import io.roster.net.membership.internal.discovery.DnsSeeds;
 import io.roster.net.membership.internal.discovery.SeedName;
 import io.roster.node.config.AddressChoice.Candidate;
 import io.roster.node.config.internal.IpAddresses;
+import io.roster.node.config.internal.Preflight;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,9 +34,11 @@ final class Advertising {
    * @param options with the seeds and the ports
    * @param text a host, or a host with the published gossip port, or empty
    */
-  static NodeOptions apply(NodeOptions options, InetAddress bind, String text) {
+  static NodeOptions apply(
+      NodeOptions options, InetAddress bind, String text, Preflight preflight) {
     if (text.isBlank()) {
-      return options.withAddress(options.bind(), bind.isAnyLocalAddress() ? find(options) : bind);
+      return options.withAddress(
+          options.bind(), bind.isAnyLocalAddress() ? find(options, preflight) : bind);
     }
     var given = UserAddresses.parse(text.strip(), "HOST, HOST:PORT or [IPV6]:PORT");
     var advertised = options.withAddress(options.bind(), address(given.getHost()));
@@ -54,14 +57,17 @@ final class Advertising {
     }
   }
 
-  private static InetAddress find(NodeOptions options) {
+  private static InetAddress find(NodeOptions options, Preflight preflight) {
     var machine = interfaces();
     var dialable = machine.stream().filter(Candidate::isDialable).toList();
     // A lookup can take seconds, and a container with one address needs none.
-    var seeds =
-        dialable.size() > 1 || dialable.stream().anyMatch(Candidate::isForGuests)
-            ? seeds(options)
-            : List.<InetSocketAddress>of();
+    boolean needsSeeds = dialable.size() > 1 || dialable.stream().anyMatch(Candidate::isForGuests);
+    boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
+    if (needsSeeds && hasSeeds && preflight.isDryRun()) {
+      preflight.skip("which address the node advertises, because that depends on the seeds");
+      return dialable.getFirst().address();
+    }
+    var seeds = needsSeeds ? seeds(options) : List.<InetSocketAddress>of();
     var choice =
         AddressChoice.of(
             machine,

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.roster.net.internal.input.OptionNames;
 import io.roster.net.internal.input.Quantities;
+import io.roster.node.config.internal.Preflight;
 import io.roster.node.config.internal.StoreUrl;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -33,10 +34,11 @@ final class OptionLayers {
   private OptionLayers() {}
 
   /** Merges a file, or none for the empty path, and then the other sources. */
-  static Config merge(Path file, Map<String, String> environment, Map<String, Object> flags) {
+  static Config merge(
+      Path file, Map<String, String> environment, Map<String, Object> flags, Preflight preflight) {
     var layers = new OptionLayers();
     if (!file.toString().isEmpty()) {
-      layers.addFile(file, environment);
+      layers.addFile(file, environment, preflight);
     }
     layers.addEnvironment(environment);
     flags.forEach(layers::set);
@@ -45,7 +47,7 @@ final class OptionLayers {
     return layers.merged;
   }
 
-  private void addFile(Path file, Map<String, String> environment) {
+  private void addFile(Path file, Map<String, String> environment, Preflight preflight) {
     var names = new OptionNames(Sets.union(keys, Set.of(BASE_PORT)));
     var values = new HashMap<String, Object>();
     for (var entry : ConfigFile.read(file, environment).entrySet()) {
@@ -53,23 +55,26 @@ final class OptionLayers {
       var key = names.find(name);
       if (key.isPresent()) {
         if (values.put(key.get(), entry.getValue()) != null) {
-          throw new BadOption(key.get(), "one spelling of the key", "two in " + file);
+          preflight.refuse(new BadOption(key.get(), "one spelling of the key", "two in " + file));
         }
       } else if (!isOfAnotherLibrary(name)) {
-        throw new BadOption(
-            StoreUrl.hideIn(name),
-            "the key of an option",
-            "an unknown key in "
-                + file
-                + ". "
-                + (name.matches(OF_SPRING)
-                    ? "Only a Spring application has it."
-                    : names.advice(name)));
+        preflight.refuse(
+            new BadOption(
+                StoreUrl.hideIn(name),
+                "the key of an option",
+                "an unknown key in "
+                    + file
+                    + ". "
+                    + (name.matches(OF_SPRING)
+                        ? "Only a Spring application has it."
+                        : names.advice(name))));
       }
     }
     Object basePort = values.remove(BASE_PORT);
     if (basePort != null) {
-      OptionsReader.ports(BASE_PORT, basePort(basePort)).forEach(this::set);
+      preflight
+          .option(() -> OptionsReader.ports(BASE_PORT, basePort(basePort)))
+          .ifPresent(ports -> ports.forEach(this::set));
     }
     values.forEach(this::set);
   }

@@ -17,6 +17,7 @@ import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserValues;
 import io.roster.net.tls.Certificates;
 import io.roster.node.config.internal.ModulePath;
+import io.roster.node.config.internal.Preflight;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 
 /**
@@ -51,9 +54,11 @@ public final class OptionsReader {
   private static final Logger LOG = Loggers.of(OptionsReader.class);
 
   private final Config config;
+  private final Preflight preflight;
 
-  private OptionsReader(Config config) {
+  private OptionsReader(Config config, Preflight preflight) {
     this.config = config;
+    this.preflight = preflight;
   }
 
   /**
@@ -64,7 +69,17 @@ public final class OptionsReader {
    */
   public static OptionsReader layered(
       Path file, Map<String, String> environment, Map<String, Object> flags) {
-    return new OptionsReader(OptionLayers.merge(file, environment, flags));
+    return layered(file, environment, flags, Preflight.ofStart());
+  }
+
+  /**
+   * In a dry run, only a file that cannot be parsed causes an exception.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public static OptionsReader layered(
+      Path file, Map<String, String> environment, Map<String, Object> flags, Preflight preflight) {
+    return new OptionsReader(OptionLayers.merge(file, environment, flags, preflight), preflight);
   }
 
   /** The default of every key: a string, number, boolean or list. */
@@ -91,38 +106,79 @@ public final class OptionsReader {
   }
 
   public NodeOptions node() {
+    var options = preflight.option(this::named).orElseGet(() -> NodeOptions.loopback("unnamed"));
+    options = options.withSecurity(security());
+    for (UnaryOperator<NodeOptions> step : steps()) {
+      options = apply(step, options);
+    }
+    return expose(this::withHttp, expose(this::withAddresses, options));
+  }
+
+  private NodeOptions named() {
     if (text("roster.name").isEmpty()) {
       throw new BadOption("roster.name", "a name for the node (--name)", "nothing");
     }
-    var options = parse("roster.name", NodeOptions::loopback).withSecurity(security());
-    options = parse("roster.cluster.name", options::withCluster);
-    options =
-        options.withSeeds(
-            words("roster.cluster.seeds", seeds -> seeds.stream().map(HostPort::parse).toList()));
-    options = duration("roster.cluster.forget-after", options::withForgetAfter);
-    options = words("roster.discovery.srv", options::withSrvNames);
-    if (!text("roster.discovery.dns-server").isEmpty()) {
-      options = options.withDnsServer(parse("roster.discovery.dns-server", HostPort::parse));
-    }
-    if (!text("roster.data-dir").isEmpty()) {
-      options = options.withDataDirectory(path("roster.data-dir", folder -> folder));
-    }
-    options = options.withModules(list("roster.modules", OptionsReader::jars));
-    options = number("roster.weight", options::withWeight);
-    options = options.withRoles(roles());
-    options = duration("roster.stop.drain", options::withDrainTimeout);
-    options = duration("roster.stop.rest", options::withStopTimeout);
-    options = duration("roster.arbiter.rebuild-after", options::withRebuildAfter);
-    options = options.withSetAside(isTrue("roster.cluster.set-aside"));
-    options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
-    options = size("roster.message-max", options::withMessageBytesMax);
-    options = number("roster.store-shards", options::withStoreShards);
-    options = duration("roster.store-timeout", options::withStoreTimeout);
-    options = number("roster.store-connections", options::withStoreConnections);
-    options = wordArray("roster.cluster.client-owns", options::withClientOwns);
-    options = wordArray("roster.quorum.voters", options::withQuorum);
-    options = duration("roster.quorum.longest-lease", options::withLongestLease);
-    return withHttp(withAddresses(withStore(options)));
+    return parse("roster.name", NodeOptions::loopback);
+  }
+
+  /** Each reads an option that depends on no other. */
+  private List<UnaryOperator<NodeOptions>> steps() {
+    return List.of(
+        it -> parse("roster.cluster.name", it::withCluster),
+        it ->
+            it.withSeeds(
+                words(
+                    "roster.cluster.seeds", seeds -> seeds.stream().map(HostPort::parse).toList())),
+        it -> duration("roster.cluster.forget-after", it::withForgetAfter),
+        it -> words("roster.discovery.srv", it::withSrvNames),
+        it ->
+            text("roster.discovery.dns-server").isEmpty()
+                ? it
+                : it.withDnsServer(parse("roster.discovery.dns-server", HostPort::parse)),
+        it ->
+            text("roster.data-dir").isEmpty() ? it : path("roster.data-dir", it::withDataDirectory),
+        it -> it.withModules(list("roster.modules", this::jars)),
+        it -> number("roster.weight", it::withWeight),
+        it -> it.withRoles(roles()),
+        it -> duration("roster.stop.drain", it::withDrainTimeout),
+        it -> duration("roster.stop.rest", it::withStopTimeout),
+        it -> duration("roster.arbiter.rebuild-after", it::withRebuildAfter),
+        it -> it.withSetAside(isTrue("roster.cluster.set-aside")),
+        it -> it.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax)),
+        it -> size("roster.message-max", it::withMessageBytesMax),
+        it -> number("roster.store-shards", it::withStoreShards),
+        it -> duration("roster.store-timeout", it::withStoreTimeout),
+        it -> number("roster.store-connections", it::withStoreConnections),
+        it -> wordArray("roster.cluster.client-owns", it::withClientOwns),
+        it -> wordArray("roster.quorum.voters", it::withQuorum),
+        it -> duration("roster.quorum.longest-lease", it::withLongestLease),
+        this::withStore,
+        this::withStorePassword,
+        it ->
+            it.withPorts(
+                port("roster.listen.gossip-port"),
+                port("roster.listen.link-port"),
+                port("roster.listen.arbiter-port")),
+        it -> it.withAdminToken(token()),
+        it -> it.withAdminHttpAllowed(isTrue("roster.admin.allow-http")));
+  }
+
+  /** A dry run goes on without an invalid option. */
+  private <T> T apply(UnaryOperator<T> step, T present) {
+    return preflight.option(() -> step.apply(present)).orElse(present);
+  }
+
+  /** An address outside loopback needs secrets and certificates. A dry run tells of both. */
+  private NodeOptions expose(UnaryOperator<NodeOptions> step, NodeOptions options) {
+    return preflight
+        .option(() -> step.apply(options))
+        .orElseGet(() -> apply(step, options.withSecurity(withStandInSecret(options.security()))));
+  }
+
+  private static ClusterSecurity withStandInSecret(ClusterSecurity it) {
+    var secret = new Secret("x".repeat(Secret.CHARACTERS_MIN));
+    return new ClusterSecurity(
+        secret, Optional.empty(), it.certificates(), it.unencrypted(), it.gossipKeyFile());
   }
 
   private NodeOptions withHttp(NodeOptions options) {
@@ -144,57 +200,71 @@ public final class OptionsReader {
 
   private NodeOptions withStore(NodeOptions options) {
     String url = UserValues.unquoted(exactText("roster.store"));
-    var withUser =
-        read("roster.store", "a URL", _ -> url.isEmpty() ? options : options.withStore(url))
-            .withStoreUser(text("roster.store-user"));
+    return read("roster.store", "a URL", _ -> url.isEmpty() ? options : options.withStore(url))
+        .withStoreUser(text("roster.store-user"));
+  }
+
+  private NodeOptions withStorePassword(NodeOptions options) {
     String key = "roster.store-password";
     return isInFile(key, exactText(key))
-        ? path(key + "-file", withUser::withStorePasswordFile)
-        : withUser.withStorePassword(Secrets.of(key, exactText(key)));
+        ? path(key + "-file", options::withStorePasswordFile)
+        : options.withStorePassword(Secrets.of(key, exactText(key)));
   }
 
   private NodeOptions withAddresses(NodeOptions options) {
     var bind = parse("roster.listen.bind", Advertising::address);
     var adminBind = parse("roster.admin.bind", Advertising::address);
-    var withPorts =
-        options.withPorts(
-            port("roster.listen.gossip-port"),
-            port("roster.listen.link-port"),
-            port("roster.listen.arbiter-port"));
+    var withPreset =
+        apply(
+            it -> it.withPreset(parse("roster.cluster.preset", value -> preset(value, bind))),
+            options);
     // Two steps, so that each error names the right key.
     var advertised =
-        parse("roster.listen.advertise", text -> Advertising.apply(withPorts, bind, text));
+        parse(
+            "roster.listen.advertise",
+            text -> Advertising.apply(withPreset, bind, text, preflight));
     return read(
-            "roster.cluster.secret",
-            "a string",
-            _ ->
-                advertised
-                    .withAddress(bind, advertised.advertise())
-                    .withAdmin(adminBind, port("roster.admin.port")))
-        .withAdminToken(token())
-        .withAdminHttpAllowed(isTrue("roster.admin.allow-http"))
-        .withPreset(parse("roster.cluster.preset", value -> preset(value, bind)));
+        "roster.cluster.secret",
+        "a string",
+        _ ->
+            advertised
+                .withAddress(bind, advertised.advertise())
+                .withAdmin(adminBind, port("roster.admin.port")));
   }
 
+  /** A dry run replaces an unusable secret or certificate, or the addresses would miss it too. */
   private ClusterSecurity security() {
+    var secret =
+        preflight
+            .option(this::secret)
+            .orElseGet(() -> withStandInSecret(ClusterSecurity.DEVELOPMENT));
+    var secrets = apply(this::withClientSecret, secret);
+    var encrypted =
+        preflight.option(() -> withEncryption(secrets)).orElseGet(secrets::withoutEncryption);
+    return apply(this::withGossipKeyFile, encrypted);
+  }
+
+  private ClusterSecurity secret() {
     var secret = textOrFile("roster.cluster.secret");
-    var clientSecret = textOrFile("roster.cluster.client-secret");
-    ClusterSecurity security =
-        secret.isEmpty() ? ClusterSecurity.DEVELOPMENT : ClusterSecurity.of(new Secret(secret));
-    if (!clientSecret.isEmpty()) {
-      ClusterSecurity present = security;
-      security =
-          read(
-              "roster.cluster.client-secret",
-              "a string",
-              _ -> present.withClientSecret(new Secret(clientSecret)));
-    }
-    if (isTrue("roster.cluster.unencrypted")) {
-      security = security.withoutEncryption();
-    }
-    if (!text("roster.cluster.certs").isEmpty()) {
-      security = security.withCertificates(path("roster.cluster.certs", Certificates::in));
-    }
+    return secret.isEmpty() ? ClusterSecurity.DEVELOPMENT : ClusterSecurity.of(new Secret(secret));
+  }
+
+  private ClusterSecurity withClientSecret(ClusterSecurity security) {
+    String key = "roster.cluster.client-secret";
+    var secret = textOrFile(key);
+    return secret.isEmpty()
+        ? security
+        : read(key, "a string", _ -> security.withClientSecret(new Secret(secret)));
+  }
+
+  private ClusterSecurity withEncryption(ClusterSecurity security) {
+    var allowed = isTrue("roster.cluster.unencrypted") ? security.withoutEncryption() : security;
+    return text("roster.cluster.certs").isEmpty()
+        ? allowed
+        : allowed.withCertificates(path("roster.cluster.certs", Certificates::in));
+  }
+
+  private ClusterSecurity withGossipKeyFile(ClusterSecurity security) {
     if (text("roster.cluster.gossip-key-file").isEmpty()) {
       return security;
     }
@@ -215,15 +285,22 @@ public final class OptionsReader {
     };
   }
 
-  private static List<Path> jars(List<String> files) {
-    var jars = files.stream().map(UserValues::path).toList();
-    jars.stream()
-        .flatMap(value -> ModulePath.of(value).entries().stream())
-        .forEach(
-            jar ->
-                checkArgument(
-                    Files.isReadable(jar), "expected jars that can be read, got: %s", jar));
-    return jars;
+  private List<Path> jars(List<String> values) {
+    return values.stream()
+        .flatMap(
+            it ->
+                preflight
+                    .option(() -> read("roster.modules", "a path", _ -> readable(it)))
+                    .stream())
+        .toList();
+  }
+
+  private static Path readable(String text) {
+    Path value = UserValues.path(text);
+    for (Path jar : ModulePath.of(value).entries()) {
+      checkArgument(Files.isReadable(jar), "expected jars that can be read, got: %s", jar);
+    }
+    return value;
   }
 
   private int port(String key) {

@@ -14,6 +14,9 @@ public final class Databases {
 
     /** The options have a URL or a data source. */
     Database open(NodeOptions options) throws StoreException;
+
+    /** Finds what it can without a connection and without writing. */
+    void check(NodeOptions options) throws StoreException;
   }
 
   private Databases() {}
@@ -25,6 +28,12 @@ public final class Databases {
    * @throws StoreException with one line for the operator
    */
   public static Optional<Database> open(NodeOptions options) throws StoreException {
+    Optional<Provider> provider = check(options);
+    return provider.isEmpty() ? Optional.empty() : Optional.of(provider.get().open(options));
+  }
+
+  /** The part of {@link #open} that needs no connection and writes nothing. */
+  public static Optional<Provider> check(NodeOptions options) throws StoreException {
     if (options.storeUrl().isEmpty() && options.storeDataSource().isEmpty()) {
       if (options.storeShards() != 0 && options.storeShards() != 256) {
         throw new StoreException(
@@ -42,6 +51,7 @@ public final class Databases {
           false,
           null);
     }
-    return Optional.of(provider.get().open(options));
+    provider.get().check(options);
+    return provider;
   }
 }

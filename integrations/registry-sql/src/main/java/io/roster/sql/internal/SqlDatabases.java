@@ -36,6 +36,32 @@ public final class SqlDatabases implements Databases.Provider {
     }
   }
 
+  @Override
+  public void check(NodeOptions options) throws StoreException {
+    if (options.storeUrl().isEmpty()) {
+      return;
+    }
+    StoreUrl url = StoreUrl.parse(options.storeUrl().get());
+    switch (url) {
+      case StoreUrl.Postgres _ ->
+          requireDriver(url, "org.postgresql.Driver", "org.postgresql:postgresql");
+      case StoreUrl.Sqlite(Path file) -> {
+        requireDriver(url, "org.sqlite.JDBC", "org.xerial:sqlite-jdbc");
+        SqliteBackend.checkPath(file);
+      }
+    }
+  }
+
+  private static void requireDriver(StoreUrl url, String driver, String artifact)
+      throws StoreException {
+    try {
+      var _ = Class.forName(driver, false, SqlDatabases.class.getClassLoader());
+    } catch (ClassNotFoundException _) {
+      throw Failures.notSent(
+          url.location(), "expected the JDBC driver " + artifact + " on the class path, got: none");
+    }
+  }
+
   private static Backend connect(NodeOptions options) throws StoreException {
     var limits = new TimeLimits(options.storeTimeout());
     if (options.storeDataSource().isPresent()) {

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,29 +43,41 @@ public final class ModuleSetup implements ModuleContext {
   private record Message(String module, String alias, Class<?> type) {}
 
   public static ModuleSetup of(List<RosterModule> modules) {
+    return of(
+        modules,
+        refusal -> {
+          throw refusal;
+        });
+  }
+
+  /** Goes on with the other registrations if {@code onRefusal} returns. */
+  public static ModuleSetup of(
+      List<RosterModule> modules, Consumer<IllegalArgumentException> onRefusal) {
     var setup = new ModuleSetup();
     for (var module : modules) {
       setup.installing = module.name();
-      runFor(module.name(), () -> module.install(setup));
+      runFor(module.name(), () -> module.install(setup), onRefusal);
     }
     for (var message : setup.messages) {
-      runFor(message.module(), () -> setup.register(message.alias(), message.type()));
+      runFor(message.module(), () -> setup.register(message.alias(), message.type()), onRefusal);
     }
-    setup.registerWorkerMessages();
+    setup.registerWorkerMessages(onRefusal);
     return setup;
   }
 
-  private static void runFor(String module, Runnable step) {
+  private static void runFor(
+      String module, Runnable step, Consumer<IllegalArgumentException> onRefusal) {
     try {
       step.run();
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException(
-          "module " + module + " failed to install: " + e.getMessage(), e);
+      onRefusal.accept(
+          new IllegalArgumentException(
+              "module " + module + " failed to install: " + e.getMessage(), e));
     }
   }
 
   /** Runs last, because a module may choose another alias for the messages of its workers. */
-  private void registerWorkerMessages() {
+  private void registerWorkerMessages(Consumer<IllegalArgumentException> onRefusal) {
     var missing = new LinkedHashMap<Class<?>, List<String>>();
     for (var worker : workers) {
       if (!types.isKnown(worker.messages())) {
@@ -73,13 +86,21 @@ public final class ModuleSetup implements ModuleContext {
     }
     missing.forEach(
         (messages, aliases) -> {
-          if (aliases.size() > 1) {
-            throw new IllegalArgumentException(
-                "worker types %s share their messages: expected context.message(ALIAS, %s.class), got: none"
-                    .formatted(aliases, messages.getSimpleName()));
+          try {
+            registerMessagesOf(aliases, messages);
+          } catch (IllegalArgumentException e) {
+            onRefusal.accept(e);
           }
-          register(aliases.getFirst(), messages);
         });
+  }
+
+  private void registerMessagesOf(List<String> aliases, Class<?> messages) {
+    if (aliases.size() > 1) {
+      throw new IllegalArgumentException(
+          "worker types %s share their messages: expected context.message(ALIAS, %s.class), got: none"
+              .formatted(aliases, messages.getSimpleName()));
+    }
+    register(aliases.getFirst(), messages);
   }
 
   private void register(String alias, Class<?> type) {

@@ -61,6 +61,11 @@ public final class HttpTokens {
     }
   }
 
+  /** Throws what the start of the HTTP port would. */
+  public static void check(Path file) throws IOException {
+    var _ = new HttpTokens(file, Ticker.SYSTEM);
+  }
+
   /** Adds a new token to a file, which is created if necessary, and returns the token. */
   public static String issue(
       Path file, String name, List<Verb> verbs, List<String> prefixes, List<String> messages)

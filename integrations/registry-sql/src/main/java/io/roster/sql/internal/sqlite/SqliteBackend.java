@@ -59,12 +59,7 @@ public final class SqliteBackend implements Backend {
 
   public static SqliteBackend open(Path file, TimeLimits limits) throws StoreException {
     String location = new StoreUrl.Sqlite(file).location();
-    if (Files.isDirectory(file)) {
-      throw Failures.notSent(location, "expected a file, got: a folder");
-    }
-    if (!Files.isDirectory(Objects.requireNonNull(file.getParent()))) {
-      throw Failures.notSent(location, "the folder " + file.getParent() + " does not exist");
-    }
+    checkPath(file);
     SqliteBackend backend;
     try {
       Path real = Files.exists(file) ? file.toRealPath() : file;
@@ -78,6 +73,17 @@ public final class SqliteBackend implements Backend {
     } catch (SQLException e) {
       backend.close();
       throw Failures.notSent(location, Failures.describe(e));
+    }
+  }
+
+  /** Does not touch the file. */
+  public static void checkPath(Path file) throws StoreException {
+    String location = new StoreUrl.Sqlite(file).location();
+    if (Files.isDirectory(file)) {
+      throw Failures.notSent(location, "expected a file, got: a folder");
+    }
+    if (!Files.isDirectory(Objects.requireNonNull(file.getParent()))) {
+      throw Failures.notSent(location, "the folder " + file.getParent() + " does not exist");
     }
   }
 

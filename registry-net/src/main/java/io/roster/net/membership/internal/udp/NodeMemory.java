@@ -12,7 +12,10 @@ import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.KeyringFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,9 +53,34 @@ public final class NodeMemory {
       Files.delete(Files.createTempFile(directory, "gossip-", ".try"));
       return this;
     } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "expected a data directory that can be written to, got: " + directory + ": " + e, e);
+      throw notWritable(directory, e);
     }
+  }
+
+  /** Like {@link #checked}, but it only reads the permissions, so it misses a full disk. */
+  public NodeMemory checkedWithoutWriting() {
+    var directory = PrivateFiles.folderOf(file);
+    Path existing = directory;
+    while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+      existing = PrivateFiles.folderOf(existing);
+    }
+    try {
+      if (!Files.isDirectory(existing)) {
+        throw new NotDirectoryException(existing.toString());
+      }
+      existing
+          .getFileSystem()
+          .provider()
+          .checkAccess(existing, AccessMode.WRITE, AccessMode.EXECUTE);
+      return this;
+    } catch (IOException e) {
+      throw notWritable(directory, e);
+    }
+  }
+
+  private static IllegalArgumentException notWritable(Path directory, IOException e) {
+    return new IllegalArgumentException(
+        "expected a data directory that can be written to, got: " + directory + ": " + e, e);
   }
 
   /** The last incarnation, or zero. */

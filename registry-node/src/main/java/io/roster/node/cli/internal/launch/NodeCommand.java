@@ -9,8 +9,11 @@ import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.StopSignals;
+import io.roster.node.config.BadOption;
 import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.Preflight;
 import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.quorum.internal.QuorumHealth;
@@ -19,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -39,6 +43,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Options can also be set in a file or the environment: see reference.conf.",
+      "--check exits with 0 if it finds nothing, with 2 for an invalid option or jar, and else with 1.",
       "Three nodes on this machine:",
       "  roster node --name a --port 7001",
       "  roster node --name b --port 7002 --seeds 127.0.0.1:7001",
@@ -70,8 +75,16 @@ public final class NodeCommand implements RosterCommand {
 
   @Option(
       names = "--json",
-      description = "Print a line of JSON when the node is ready and when it has left.")
+      description =
+          "Print a line of JSON when the node is ready and when it has left, or for --check.")
   private boolean json;
+
+  @Option(
+      names = "--check",
+      description =
+          "Do not start: read the options, load the modules, and list what a start would refuse."
+              + " Opens no port or store, and writes nothing.")
+  private boolean isCheck;
 
   @Option(
       names = "--ready-within",
@@ -88,14 +101,12 @@ public final class NodeCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    Duration limit = AdminConsole.duration("--ready-within", readyWithin);
     warnOfSystemProperties();
-    var options =
-        OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port)).node();
-    if (waitsForQuorum && options.quorumVoters().isEmpty()) {
-      throw CommandFailure.usage(
-          "option --wait-for-quorum: expected voters, such as --quorum a,b,c, got: none");
+    if (isCheck) {
+      return check();
     }
+    Duration limit = readyLimit();
+    NodeOptions options = options(Preflight.ofStart());
 
     var stopRequested = new CountDownLatch(1);
     StopSignals.onStop(stopRequested::countDown, () -> note("roster: stopped at once"));
@@ -103,7 +114,8 @@ public final class NodeCommand implements RosterCommand {
     try {
       node = RosterNode.builder(options).withModulesFound().withoutShutdownHook().start();
     } catch (NodeStartException e) {
-      throw CommandFailure.failed(options.modules().isEmpty() ? e.getMessage() : withRootCause(e));
+      throw CommandFailure.failed(
+          options.modules().isEmpty() ? e.getMessage() : withRootCause(e.getMessage(), e));
     }
     if (options.security().secret().isDevelopment()) {
       note(
@@ -115,11 +127,36 @@ public final class NodeCommand implements RosterCommand {
     return run(node, stopRequested, limit);
   }
 
+  private Duration readyLimit() {
+    return AdminConsole.duration("--ready-within", readyWithin);
+  }
+
+  private NodeOptions options(Preflight preflight) {
+    var options =
+        OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port), preflight)
+            .node();
+    if (waitsForQuorum && options.quorumVoters().isEmpty()) {
+      preflight.refuse(
+          new BadOption("--wait-for-quorum", "voters, such as --quorum a,b,c", "none"));
+    }
+    return options;
+  }
+
+  private int check() {
+    var preflight = Preflight.ofDryRun();
+    var _ = preflight.option(this::readyLimit);
+    Optional<NodeOptions> options = preflight.option(() -> options(preflight));
+    List<String> modules = options.map(it -> RosterNode.dryRun(it, preflight)).orElse(List.of());
+    var report = CheckReport.of(options, modules, preflight);
+    println(json ? Json.line(report) : report.text());
+    return report.exitCode();
+  }
+
   /** A module's exception may only wrap the cause, or have no message. */
-  private static String withRootCause(NodeStartException e) {
+  static String withRootCause(String message, Throwable e) {
     Throwable root = Throwables.getRootCause(e);
-    boolean isTold = root.getMessage() != null && e.getMessage().contains(root.getMessage());
-    return e.getMessage() + (isTold ? "" : " (" + StoreUrl.hideIn(root.toString()) + ")");
+    boolean isTold = root.getMessage() != null && message.contains(root.getMessage());
+    return message + (isTold ? "" : " (" + StoreUrl.hideIn(root.toString()) + ")");
   }
 
   /** A Spring application reads them, so users expect the same here. */

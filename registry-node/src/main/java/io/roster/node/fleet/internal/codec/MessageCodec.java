@@ -296,7 +296,11 @@ public final class MessageCodec {
     }
   }
 
-  public void requireEncodable(Type type, String problem) {
+  public void requireEncodable(JobType<?, ?> type) {
+    requireEncodable(type.input(), type + ": its input cannot be stored. ");
+  }
+
+  private void requireEncodable(Type type, String problem) {
     try {
       var _ = types.codecOf(type);
     } catch (IllegalArgumentException e) {

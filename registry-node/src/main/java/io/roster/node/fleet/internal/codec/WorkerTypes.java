@@ -51,11 +51,16 @@ public final class WorkerTypes {
   public void register(WorkerType<?, ?, ?> type) {
     codec.requireEncodable(type);
     var _ = meters.ofType(type.alias()); // a series must exist before it can show a rate
-    var known = types.putIfAbsent(type.alias(), type);
+    addOnce(types, type.alias(), type);
+    onRegistered.accept(type);
+  }
+
+  /** Throws if another worker type or job type has this alias. */
+  public static <T> void addOnce(Map<String, T> types, String alias, T type) {
+    var known = types.putIfAbsent(alias, type);
     if (known != null && !known.equals(type)) {
       throw new IllegalArgumentException(type + ": already registered on this node");
     }
-    onRegistered.accept(type);
   }
 
   public @Nullable WorkerType<?, ?, ?> get(String alias) {

@@ -38,7 +38,7 @@ public final class Jobs {
    */
   public WorkerType<?, ?, ?> add(JobType<?, ?> type) {
     WorkerTypes types = ports.services().types();
-    types.codec().requireEncodable(type.input(), type + ": its input cannot be stored. ");
+    types.codec().requireEncodable(type);
     try {
       types.codec().addResultType(type);
     } catch (IllegalArgumentException e) {
