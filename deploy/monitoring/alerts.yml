@@ -206,6 +206,14 @@ groups:
           summary: "{{ $value }} workers of {{ $labels.job }} have dead letters"
           description: "Reliable sends or timers have failed too often. Retry or discard them with roster dead-letters."
 
+      - alert: RosterZombies
+        expr: roster_zombies > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Code on {{ $labels.node }} has outlived its name, lock or term ({{ $labels.kind }})"
+          description: "It can act beside its successor. roster ps on that node shows the stack."
+
       - alert: RosterNodePauses
         expr: rate(roster_gossip_paused_seconds_total[5m]) > 0.01
         for: 5m

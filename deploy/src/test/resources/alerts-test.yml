@@ -180,6 +180,24 @@ tests:
         eval_time: 9m
         exp_samples: []
 
+  - name: a zombie is reported unless it ends within a minute
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x10}
+      - {series: 'roster_zombies{job="roster", node="a", kind="process"}', values: 0 1 0x8}
+      - {series: 'roster_zombies{job="roster", node="a", kind="leader"}', values: 0x2 1x3 0x3}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples: []
+      - expr: sum by (alertname, kind) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="RosterZombies", kind="leader"}', value: 1}
+      - expr: ALERTS
+        eval_time: 9m
+        exp_samples: []
+
   - name: dead letters are reported once for the cluster until an operator has acted
     interval: 1m
     input_series:

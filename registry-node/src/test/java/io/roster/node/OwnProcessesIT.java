@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Timestamp;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Via;
@@ -30,6 +32,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -156,6 +159,45 @@ class OwnProcessesIT {
     open("room/lost", Room::new);
 
     assertThat(run(b, "doctor")).doesNotContain("room/lost");
+  }
+
+  @Test
+  void every_view_shows_a_zombie_until_its_code_returns() {
+    var mayEnd = new CompletableFuture<Boolean>();
+    var started = new CompletableFuture<Boolean>();
+    Pid pid =
+        b.system()
+            .spawn(
+                self -> {
+                  b.names().register("stubborn", self.pid());
+                  started.complete(true);
+                  mayEnd.join();
+                });
+    var meters = new SimpleMeterRegistry();
+    b.metrics().bindTo(meters);
+    Gauge gauge = meters.get("roster.zombies").tag("kind", "process").gauge();
+    assertThat(started).succeedsWithin(TIMEOUT);
+
+    try (var log = new LogLines("io.roster.reports")) {
+      b.system().exit(pid, ExitReason.killed());
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () -> {
+                assertThat(log.all()).filteredOn(it -> it.contains("Zombie[")).hasSize(1);
+                assertThat(a.view().verdict().toString()).contains("1 zombie on b", "stubborn");
+                assertThat(run(a, "doctor")).containsPattern("zombies +warn .* on b.*stubborn");
+                assertThat(run(b, "ps"))
+                    .contains("zombie: the owner of stubborn", "OwnProcessesIT");
+                assertThat(gauge.value()).isOne();
+              });
+    } finally {
+      mayEnd.complete(true);
+    }
+
+    await().atMost(TIMEOUT).until(() -> !run(a, "doctor").contains("zombie"));
+    assertThat(run(b, "ps")).doesNotContain("zombie");
+    assertThat(gauge.value()).isZero();
   }
 
   private static Pid open(String name, Supplier<Room> room) {

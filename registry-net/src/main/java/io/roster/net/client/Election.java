@@ -2,10 +2,13 @@ package io.roster.net.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.roster.core.internal.holder.Holder;
+import io.roster.core.internal.holder.ZombieWatch;
 import io.roster.core.internal.log.Loggers;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -13,7 +16,8 @@ import org.slf4j.Logger;
  * A candidate that runs code while it leads, and campaigns until it is closed. Thread-safe.
  *
  * <p>The leader holds the lock of the election's name. It also owns that global name, where others
- * see and watch its metadata. Each term has a new lease and a higher token. Failures are logged.
+ * see and watch its metadata. Each term has a new lease and a higher token. It logs each term and
+ * each failure.
  *
  * <p>A program that is paused can continue after another has taken over. Pass the token with every
  * write, and let the resource refuse lower ones.
@@ -39,6 +43,7 @@ public final class Election implements AutoCloseable {
   }
 
   private final LeaseKeeper keeper;
+  private final ZombieWatch zombies;
   private final String name;
   private final Map<String, String> metadata;
   private final Leader leader;
@@ -47,8 +52,14 @@ public final class Election implements AutoCloseable {
   /** The lease of the running code, until it has to stop. Cleared under the lock above. */
   private volatile @Nullable Lease term;
 
-  Election(LeaseKeeper keeper, String name, Map<String, String> metadata, Leader leader) {
+  Election(
+      LeaseKeeper keeper,
+      ZombieWatch zombies,
+      String name,
+      Map<String, String> metadata,
+      Leader leader) {
     this.keeper = keeper;
+    this.zombies = zombies;
     this.name = name;
     this.metadata = metadata;
     this.leader = requireNonNull(leader, "leader");
@@ -62,34 +73,48 @@ public final class Election implements AutoCloseable {
 
   /** Waits for a term, and returns after it. */
   void campaign(Lease lease) {
-    long token = lease.lock(name, FOREVER).orElseThrow();
+    long token = lease.take(name, FOREVER).orElseThrow();
     for (Duration wait = MARGIN; !lease.register(name, () -> metadata, wait); wait = FOREVER) {
       LOG.warn("election {} has the lock, and waits for another owner of its name", name);
     }
     keeper.onSuccess();
+    LOG.info("election {}: the term with the token {} begins", name, token);
+    String reason = lead(lease, token);
+    LOG.info("election {}: the term with the token {} has ended: {}", name, token, reason);
+  }
+
+  /** Returns why the term has ended. */
+  private String lead(Lease lease, long token) {
     Thread thread = Thread.currentThread();
+    Holder code = zombies.leader(name, token, leader);
+    CompletableFuture<String> loss = lease.endsWithin(MARGIN);
+    String outcome = "the leader's code returned";
     term = lease;
     try {
-      var unused = lease.endsWithin(MARGIN).thenRun(() -> depose(lease, thread));
+      var unused = loss.thenAccept(reason -> depose(lease, thread, code, reason));
       if (isLeader()) {
         leader.lead(token);
       }
     } catch (InterruptedException e) {
-      LOG.debug("election {}: the term with the token {} was interrupted", name, token);
+      outcome = "the leader's code was interrupted";
     } catch (Throwable thrown) {
+      outcome = "the leader's code failed";
       LOG.warn("election {}: the leader's code failed", name, thrown);
     } finally {
       synchronized (interrupts) {
         term = null;
       }
       var unused = Thread.interrupted(); // must not reach the next term
+      code.end();
     }
+    return loss.getNow(keeper.isStopping() ? "the election was closed" : outcome);
   }
 
-  private void depose(Lease lease, Thread thread) {
+  private void depose(Lease lease, Thread thread, Holder code, String reason) {
     synchronized (interrupts) {
       if (lease.equals(term)) {
         term = null;
+        code.lose(reason);
         thread.interrupt();
       }
     }

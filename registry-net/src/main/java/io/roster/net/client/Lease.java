@@ -3,8 +3,10 @@ package io.roster.net.client;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Comparators;
+import io.roster.core.internal.holder.HolderJournal;
 import io.roster.core.time.Ticker;
 import io.roster.net.internal.lease.LoneGrants;
+import io.roster.net.internal.lease.OpenLocks;
 import io.roster.net.internal.lease.SharedRenewals.Renewal;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
@@ -72,6 +74,7 @@ public final class Lease implements AutoCloseable {
   private final AtomicLong generation = new AtomicLong();
   private final AtomicLong highestToken = new AtomicLong();
   private final LoneGrants loneGrants;
+  private final OpenLocks locks;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final Set<Attempts> pending = ConcurrentHashMap.newKeySet();
 
@@ -107,6 +110,7 @@ public final class Lease implements AutoCloseable {
   Lease(RegistryCalls calls, Ticker ticker, Duration ttl, String label) {
     this.calls = calls;
     this.ticker = ticker;
+    locks = new OpenLocks(calls.zombies, ticker);
     var open = new Open(TimeUnit.MILLISECONDS.convert(ttl), label);
     this.ttl = Duration.ofMillis(open.ttlMillis());
     gap = Comparators.min(RENEWAL_GAP_MAX, this.ttl.dividedBy(4)).minus(Renew.HOLD);
@@ -185,6 +189,15 @@ public final class Lease implements AutoCloseable {
    * @return the fencing token, or empty if its turn did not come or {@link #unlock} ended the wait
    */
   public OptionalLong lock(String name, Duration wait) {
+    HolderJournal.recordWrites();
+    var unused = isAlive(); // a failure below tells the program of the end
+    OptionalLong token = take(name, wait);
+    token.ifPresent(it -> locks.taken(name, it));
+    return token;
+  }
+
+  /** Takes a lock for a caller that watches its own code. */
+  OptionalLong take(String name, Duration wait) {
     checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
     mayHoldLock = true;
     return await("lock " + name, acquire(name, true, Map::of, wait)) instanceof Granted granted
@@ -194,6 +207,7 @@ public final class Lease implements AutoCloseable {
 
   /** Releases a lock, if this lease has it, and ends the waits of this lease for it. */
   public void unlock(String name) {
+    locks.released(name);
     await("unlock " + name, release(name, true));
   }
 
@@ -201,6 +215,12 @@ public final class Lease implements AutoCloseable {
    * False for good once the lease is known to have ended, or was not renewed in its time to live.
    */
   public boolean isAlive() {
+    boolean isAlive = lives();
+    locks.asked(isAlive);
+    return isAlive;
+  }
+
+  private boolean lives() {
     if (!ended.isDone() && !untilExpiry().isPositive()) {
       var unused = end("no renewal was confirmed in time" + lastFailure);
     }
@@ -212,8 +232,10 @@ public final class Lease implements AutoCloseable {
     return isAlive() ? Comparators.max(untilExpiry(), Duration.ZERO) : Duration.ZERO;
   }
 
-  /** Completes when at most {@code margin} remains. Dependent stages must not block. */
-  CompletableFuture<?> endsWithin(Duration margin) {
+  /**
+   * Completes with the reason when at most {@code margin} remains. Dependent stages must not block.
+   */
+  CompletableFuture<String> endsWithin(Duration margin) {
     CompletableFuture<String> due = ended.copy();
     checkMargin(margin, due);
     return due;
@@ -224,12 +246,13 @@ public final class Lease implements AutoCloseable {
     if (spare.isPositive()) {
       calls.timers.after(Comparators.min(spare, RENEWAL_GAP_MAX), () -> checkMargin(margin, due));
     } else {
-      due.complete("it is about to expire");
+      due.complete("its lease is about to expire" + lastFailure);
     }
   }
 
   /** Completes with the reason when the lease ends. Dependent stages may block. */
   public CompletableFuture<String> ended() {
+    locks.followed();
     return ended.isDone()
         ? ended.copy()
         : ended.thenApplyAsync(why -> why, Thread::startVirtualThread);
@@ -242,6 +265,7 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
+    locks.close();
     CompletableFuture<?> released = end("it was closed");
     if (!calls.isOnIoThread()) {
       RegistryCalls.awaitClose(released);
@@ -253,6 +277,7 @@ public final class Lease implements AutoCloseable {
     if (calls.isInNode && mayHoldLock && !ended.isDone()) {
       revoked.complete(false);
     }
+    locks.close();
     return end(calls.closeReason());
   }
 
@@ -262,6 +287,7 @@ public final class Lease implements AutoCloseable {
 
   private CompletableFuture<?> end(Failed reason) {
     if (ended.complete(reason.detail())) {
+      locks.lost(reason.detail());
       var unused = revoked.thenRun(() -> calls.forget(this));
       if (!revoked.isDone()) {
         revoke(ticker.nowNanos());
@@ -298,7 +324,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private void onRenewalDue(List<Renewal> batch) {
-    if (!isAlive()) {
+    if (!lives()) {
       return;
     }
     // With what the gaps leave out. A limit that is just missed would cost a whole further gap.
@@ -378,7 +404,7 @@ public final class Lease implements AutoCloseable {
           REPEAT,
           batch -> {
             isRepeatDue.set(false);
-            if (isAlive()) {
+            if (lives()) {
               batch.add(renewal());
             }
           });
@@ -512,7 +538,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private void send() {
-      if (!isAlive()) {
+      if (!lives()) {
         result.complete(new Failed(Problem.ENDED, ended.join()));
         return;
       }
@@ -530,7 +556,7 @@ public final class Lease implements AutoCloseable {
       }
       if (reply instanceof Failed failed) {
         onFailure(request, failed);
-      } else if (!isAlive()
+      } else if (!lives()
           || (reply instanceof Taken && wait.minus(spent()).compareTo(Duration.ofMillis(1)) > 0)) {
         isInDoubt = false;
         send();

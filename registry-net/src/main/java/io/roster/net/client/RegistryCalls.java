@@ -4,7 +4,10 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import io.roster.core.internal.holder.ZombieWatch;
+import io.roster.core.internal.report.FailureLog;
 import io.roster.core.server.CallFailure;
+import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.InNodeLink;
@@ -43,6 +46,7 @@ final class RegistryCalls {
   private static final Duration SETTLING_MAX = Duration.ofSeconds(3);
 
   final Timers timers;
+  final ZombieWatch zombies;
   final boolean isInNode;
   final SharedRenewals renewals;
 
@@ -71,6 +75,7 @@ final class RegistryCalls {
       BiFunction<Operation, Duration, CompletableFuture<Result>> connection,
       Supplier<Optional<String>> refusal,
       Supplier<Runnable> departure,
+      Ticker ticker,
       Timers timers,
       BooleanSupplier isOnIoThread) {
     this.connection = connection;
@@ -78,6 +83,7 @@ final class RegistryCalls {
     this.departure = departure;
     this.timers = timers;
     this.isOnIoThread = isOnIoThread;
+    zombies = new ZombieWatch(ticker, timers, new FailureLog(ticker, timers));
     isInNode = false;
     renewals = new SharedRenewals(timers, this::send);
   }
@@ -88,6 +94,7 @@ final class RegistryCalls {
     departure = () -> () -> {};
     timers = link.timers();
     isOnIoThread = () -> false;
+    zombies = link.zombies();
     isInNode = true;
     renewals = new SharedRenewals(timers, this::send);
   }

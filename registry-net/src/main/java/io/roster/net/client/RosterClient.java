@@ -124,6 +124,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
             (operation, timeout) -> connection.request(operation, timeout, ""),
             connection::refusal,
             connection::departure,
+            platform.ticker(),
             platform.timers(),
             connection::isOnIoThread);
     this.registry = new SessionRegistry(calls, platform.ticker(), builder.label);

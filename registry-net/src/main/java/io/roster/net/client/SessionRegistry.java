@@ -3,6 +3,7 @@ package io.roster.net.client;
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.holder.HolderJournal;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.time.Ticker;
@@ -99,7 +100,9 @@ final class SessionRegistry implements ClusterRegistry {
     EarlyChecks.lock(name);
     EarlyChecks.timeToLive(timeToLive, Election.MARGIN.multipliedBy(2));
     var keeper = keeper("election", name, timeToLive);
-    var election = new Election(keeper, name, EarlyChecks.metadata(metadata), leader);
+    var election =
+        new Election(keeper, calls.zombies, name, EarlyChecks.metadata(metadata), leader);
+    HolderJournal.recordWrites();
     keeper.start(election::campaign);
     return election;
   }

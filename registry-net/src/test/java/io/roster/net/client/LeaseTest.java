@@ -52,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The client's side of a lease and of what is built on leases and watches, with a scripted node and
@@ -74,6 +75,7 @@ class LeaseTest {
           (operation, _) -> receive(operation),
           Optional::empty,
           () -> this::moveOn,
+          () -> this.nowNanos,
           this::after,
           () -> this.isOnIoThread);
   private volatile long nowNanos;
@@ -544,6 +546,7 @@ class LeaseTest {
             (_, _) -> completedFuture(new Result.Owner(Optional.empty())),
             Optional::empty,
             () -> this::moveOn,
+            () -> nowNanos,
             this::after,
             () -> false);
 
@@ -588,6 +591,64 @@ class LeaseTest {
     leader.mayReturn.complete(true);
     await().atMost(WAIT).until(() -> count(Revoke.class) == 1 && election.isLeader());
     election.close();
+  }
+
+  @Test
+  void a_deposed_leader_is_a_zombie_from_a_second_later_until_it_returns() {
+    var leader = new StubbornLeader();
+    Election election = elect(leader);
+    replies.put(Renew.class, completedFuture(LOST));
+    advance(9);
+    assertThat(leader.interrupted).succeedsWithin(WAIT);
+    assertThat(calls.zombies.count()).isZero();
+
+    advance(1);
+
+    assertThat(calls.zombies.list(9))
+        .singleElement()
+        .satisfies(
+            it ->
+                assertThat(it.describe()).startsWith("the leader of x (token 7) ran on for 1.0 s"),
+            it -> assertThat(it.frames()).anyMatch(at -> at.contains("StubbornLeader.lead")));
+    leader.mayReturn.complete(true);
+    await().atMost(WAIT).until(() -> calls.zombies.count() == 0);
+    election.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"isAlive", "remaining", "ended", "unlock", "lock", "close"})
+  void the_lock_of_an_ended_lease_is_a_zombie_until_its_program_learns_of_the_end(String way) {
+    Lease lease = openWithLock();
+    replies.put(Renew.class, completedFuture(LOST));
+    advance(11);
+    assertThat(calls.zombies.count("lock")).isOne();
+
+    switch (way) {
+      case "isAlive" -> assertThat(lease.isAlive()).isFalse();
+      case "remaining" -> assertThat(lease.remaining()).isZero();
+      case "ended" -> assertThat(lease.ended()).isDone();
+      case "unlock" -> assertThatIllegalStateException().isThrownBy(() -> lease.unlock("x"));
+      case "lock" ->
+          assertThatIllegalStateException().isThrownBy(() -> lease.lock("x", Duration.ZERO));
+      default -> lease.close();
+    }
+
+    assertThat(calls.zombies.count()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 4", "60, 10"})
+  void a_holder_that_checks_its_lease_has_until_its_next_check_within_a_limit(int gap, int extra) {
+    Lease lease = openWithLock();
+    assertThat(lease.isAlive()).isTrue();
+    advance(gap);
+    assertThat(lease.isAlive()).isTrue();
+    replies.put(Renew.class, completedFuture(LOST));
+
+    advance(9 + extra);
+    assertThat(calls.zombies.count()).isZero();
+    advance(2);
+    assertThat(calls.zombies.count()).isOne();
   }
 
   @Test
@@ -735,6 +796,13 @@ class LeaseTest {
     replies.put(Acquire.class, completedFuture(reply(new Granted(7, true))));
     replies.put(Audit.class, completedFuture(reply(lacks)));
     assertThat(lease.register("x", Map.of())).isTrue();
+    return lease;
+  }
+
+  private Lease openWithLock() {
+    Lease lease = open();
+    replies.put(Acquire.class, completedFuture(reply(new Granted(7, false))));
+    assertThat(lease.lock("x", Duration.ZERO)).hasValue(7);
     return lease;
   }
 

@@ -46,6 +46,7 @@ class WatchRestartsTest {
                   .thenApply(it -> new Result.Reply("", RegistryWire.REPLIES.encode(it))),
           Optional::empty,
           () -> () -> {},
+          () -> 0,
           (_, _) -> () -> true,
           () -> false);
 

@@ -96,6 +96,10 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     checks.add(
         new NodeView.Check(
             "room for names", true, (room.isTight() ? Doctor.WARNING : "") + room.describe()));
+    String zombies = String.join(". ", view.picture().zombies());
+    if (!zombies.isEmpty()) {
+      checks.add(new NodeView.Check("zombies", true, Doctor.WARNING + zombies));
+    }
     String children = String.join(". ", view.picture().downChildren());
     if (!children.isEmpty()) {
       checks.add(new NodeView.Check("supervised children", true, Doctor.WARNING + children));

@@ -144,7 +144,7 @@ public record NodeServices(
             options.longestLease());
     var registry =
         stops.push("registry", RegistryService.start(registryPorts, fleet.refs()::isWorker));
-    var own = stops.push("own session", new OwnSession(system.node(), registry));
+    var own = stops.push("own session", new OwnSession(system, registry));
     var locks = LockHolders.of(system);
     return new NodeServices(
         ports, seeds, budget, listeners, types, names, handover, toolbox, fleet, meters, quorum,

@@ -256,7 +256,7 @@ public final class Locks {
 
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
     Runnable onRelease = headStarts.onAttempt(wanted.name());
-    var holder = LockHolder.start(system, tenure, wanted.owner());
+    var holder = LockHolder.start(system, tenure, wanted);
     LockResult<HeldLock> result =
         new LockResult.Unavailable<>(
             tenure.isEnabled()
@@ -315,7 +315,11 @@ public final class Locks {
 
     @Override
     public boolean isHeld() {
-      return !isClosed.get() && holder.isAlive() && tenure.isHeld() && !held.isClosed();
+      boolean isHeld = !isClosed.get() && holder.isAlive() && tenure.isHeld() && !held.isClosed();
+      if (isHeld) {
+        holder.checks.checked();
+      }
+      return isHeld;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.roster.node.names;
 
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.common.internal.EndedShare;
@@ -52,8 +53,15 @@ final class NameConflicts {
     context.writes.flush();
     logLoss(lost, winner);
     if (!lost.isFenced()) {
-      system.exit(pid, new ExitReason.NameConflict(lost.name(), winner.owner()));
-      var _ = system.timers().after(grace, () -> system.exit(pid, ExitReason.killed()));
+      history.code.stopping(lost);
+      var signal = new ExitReason.NameConflict(lost.name(), winner.owner());
+      system.exit(pid, signal);
+      Runnable kill =
+          () -> {
+            ProcessRuntime.of(system).onOverdue(pid, signal);
+            system.exit(pid, ExitReason.killed());
+          };
+      var _ = system.timers().after(grace, kill);
     }
   }
 

@@ -160,6 +160,7 @@ final class NamesPart {
 
   private void onWorker(WorkerNames.Event event) {
     if (!replica.isRegistered(event.name())) {
+      history.code.changed(event);
       var _ =
           events.changed(
               event.name(), Optional.ofNullable(event.before()), Optional.ofNullable(event.now()));
@@ -208,6 +209,7 @@ final class NamesPart {
           flush(); // the next in line must not wait for a batch
         }
         before.ifPresent(claim -> history.changed(claim, now));
+        history.code.changed(before, now);
         boolean hasOwner = events.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && hasOwner) {
           watches.changedClaim(before.get(), now.orElseThrow(), it -> isLeased(name, it.owner()));

@@ -293,6 +293,8 @@ class ArrowsTest {
           Map.entry("internal.pace", Set.of("time")),
           Map.entry("internal.budget", apiAnd("internal.log", "internal.pace")),
           Map.entry("internal.report", apiAnd("internal.log")),
+          Map.entry(
+              "internal.holder", Set.of("identity", "time", "internal.log", "internal.report")),
           Map.entry("internal.hook", apiAnd("internal.budget")),
           Map.entry(
               "internal.scheduler",
@@ -304,6 +306,7 @@ class ArrowsTest {
                   "internal.collection",
                   "internal.report",
                   "internal.log",
+                  "internal.holder",
                   "internal.hook",
                   "internal.carrier",
                   "internal.scheduler")),

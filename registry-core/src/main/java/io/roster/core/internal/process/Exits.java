@@ -4,6 +4,7 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.holder.ProcessHolders;
 import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.hook.MonitorEvent;
 import io.roster.core.internal.process.Mailbox.SystemTask;
@@ -39,9 +40,6 @@ final class Exits {
    * table, fire links and monitors, notify the starter. So the receiver of a Down can reuse the
    * name. A link or monitor that is set in between fires with the others.
    */
-
-  /** How long the code of a dead process may keep running before it is reported. */
-  private static final Duration ZOMBIE_GRACE = Duration.ofSeconds(1);
 
   private final ProcessRuntime system;
 
@@ -190,6 +188,7 @@ final class Exits {
 
   private void release(ProcessCell cell, ExitReason reason, Relations relations, Cascade pending) {
     Pid pid = cell.pid();
+    watchForZombie(cell, reason, Optional.ofNullable(relations.label())); // before its names go
     boolean hasRelations = !relations.equals(Relations.NONE);
     if (hasRelations) {
       free(cell, reason, relations);
@@ -214,7 +213,6 @@ final class Exits {
       cell.trace(new TraceEvent.Ended(pid, reason));
     }
     cell.runner().ended(cell, reason);
-    watchForZombie(cell, Optional.ofNullable(relations.label()));
   }
 
   private void free(ProcessCell cell, ExitReason reason, Relations relations) {
@@ -348,32 +346,30 @@ final class Exits {
     }
   }
 
-  private void watchForZombie(ProcessCell cell, Optional<Object> label) {
-    boolean runs =
-        cell.thread().filter(thread -> !thread.equals(Thread.currentThread())).isPresent();
-    if (runs) {
-      zombies.add(cell);
-      if (cell.thread().isEmpty()) {
-        zombies.remove(cell);
-        return;
-      }
-      var unused = system.timers().after(ZOMBIE_GRACE, () -> reportZombie(cell, label));
+  private void watchForZombie(ProcessCell cell, ExitReason reason, Optional<Object> label) {
+    Pid pid = cell.pid();
+    if (cell.thread().filter(thread -> !thread.equals(Thread.currentThread())).isEmpty()) {
+      system.holders.returned(pid);
+      return;
     }
-  }
-
-  private void reportZombie(ProcessCell cell, Optional<Object> label) {
-    cell.thread()
-        .filter(thread -> zombies.contains(cell))
-        .ifPresent(
-            thread ->
-                system.report(
-                    new ProcessReport.Zombie(
-                        cell.pid(), cell.label(label), List.of(thread.getStackTrace()))));
+    zombies.add(cell);
+    system.holders.killed(
+        pid,
+        new ProcessHolders.Code(() -> cell.label(label) + " " + pid, cell::thread),
+        reason.getClass().getSimpleName(),
+        zombie -> {
+          String names = zombie.names().isEmpty() ? "" : ", the owner of " + zombie.names();
+          system.report(new ProcessReport.Zombie(pid, cell.label(label) + names, zombie.stack()));
+        });
+    if (cell.thread().isEmpty()) {
+      zombies.remove(cell);
+    }
   }
 
   /** Called when the code of a dead process has returned. */
   void codeReturned(ProcessCell cell) {
     zombies.remove(cell);
+    system.holders.returned(cell.pid());
     cell.stopAlarm();
   }
 

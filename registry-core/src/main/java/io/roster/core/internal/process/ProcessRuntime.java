@@ -16,6 +16,8 @@ import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.internal.collection.ForwardingTable;
 import io.roster.core.internal.collection.PidChain;
 import io.roster.core.internal.collection.ProcessTable;
+import io.roster.core.internal.holder.ProcessHolders;
+import io.roster.core.internal.holder.ZombieWatch;
 import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.hook.Reactor;
 import io.roster.core.internal.hook.RemoteRouter;
@@ -89,6 +91,8 @@ public final class ProcessRuntime implements ProcessSystem {
   final SystemTimers waits;
 
   public final FailureLog failures;
+  public final ZombieWatch zombies;
+  public final ProcessHolders holders;
 
   volatile RemoteRouter router = RemoteRouter.NONE;
 
@@ -110,6 +114,8 @@ public final class ProcessRuntime implements ProcessSystem {
     waits = new SystemTimers("timers@" + node.name());
     timers = builder.timers == null ? waits : builder.timers;
     failures = new FailureLog(Ticker.SYSTEM, waits);
+    zombies = new ZombieWatch(ticker, timers, failures);
+    holders = new ProcessHolders(zombies, this::codeOf);
     reporter = builder.reporter == null ? failures::report : builder.reporter;
     tracing = builder.tracing;
     limits = builder.limits;
@@ -122,6 +128,21 @@ public final class ProcessRuntime implements ProcessSystem {
 
   public static ProcessRuntime of(ProcessSystem system) {
     return (ProcessRuntime) system;
+  }
+
+  /** The code of a local process that has not exited. */
+  public Optional<ProcessHolders.Code> codeOf(Pid pid) {
+    return find(pid)
+        .map(
+            cell -> new ProcessHolders.Code(() -> cell.runner().label() + " " + pid, cell::thread));
+  }
+
+  /** Precedes the kill of a process that has had its time to act on the exit signal. */
+  public void onOverdue(Pid pid, ExitReason signal) {
+    if (holders.isInDrill()
+        && info(pid).filter(it -> it.status() == ProcessInfo.Status.WAITING).isPresent()) {
+      holders.ignores(pid, signal.getClass().getSimpleName());
+    }
   }
 
   @Override

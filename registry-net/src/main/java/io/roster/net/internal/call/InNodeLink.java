@@ -1,5 +1,6 @@
 package io.roster.net.internal.call;
 
+import io.roster.core.internal.holder.ZombieWatch;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -16,6 +17,8 @@ public interface InNodeLink {
   Ticker ticker();
 
   Timers timers();
+
+  ZombieWatch zombies();
 
   /** The future never completes exceptionally. */
   CompletableFuture<Result> request(Operation operation, Duration timeout);

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,8 @@ public final class ClusterPicture {
   private final LoadHistory history = new LoadHistory();
   private final UsageSampler usages;
   private final Budgets budgets;
-  private final ChildWarnings children;
+  private final NodeWarnings children;
+  private final NodeWarnings zombies;
   private final TypePicture types;
 
   // Guarded by this.
@@ -127,7 +129,8 @@ public final class ClusterPicture {
     var meters = parts.services().meters();
     usages = new UsageSampler(meters);
     budgets = new Budgets(parts.services().budget());
-    children = new ChildWarnings(parts.system());
+    children = NodeWarnings.ofDownChildren(parts.system());
+    zombies = NodeWarnings.ofZombies(parts.system());
     types = new TypePicture(meters, scans, new TypeHistory());
     probes = new DeathProbes(() -> part.execute(this::observe));
   }
@@ -150,6 +153,7 @@ public final class ClusterPicture {
     history.add(node.value(), usage, now);
     types.history().add(usage, now);
     children.add(node, usage.downChildren(), now);
+    zombies.add(node, usage.zombies(), now);
     usage.budget().ifPresent(it -> budgets.add(node.value(), it, now));
   }
 
@@ -162,6 +166,11 @@ public final class ClusterPicture {
   /** A warning for each node with supervised children that stay down. */
   public List<String> downChildren() {
     return children.all(System.currentTimeMillis());
+  }
+
+  /** A warning for each node with code that has outlived its name, lock or term. */
+  public List<String> zombies() {
+    return zombies.all(System.currentTimeMillis());
   }
 
   /** The history of a worker type, for JSON. Empty if the type is unknown. */
@@ -207,7 +216,7 @@ public final class ClusterPicture {
     Runnable sample =
         () -> {
           sampleLater(sampler, peers); // first, so that sampling continues after a crash
-          var usage = usages.sample(slot, budgets.sample(), children.own());
+          var usage = usages.sample(slot, budgets.sample(), children.own(), zombies.own());
           var load = sampler.sample(slot, usage.allTypes().handled());
           onUsage(self.name(), usage);
           onLoad(self.name(), load);
@@ -316,7 +325,7 @@ public final class ClusterPicture {
             parts.quorum(),
             parts.logStatus(),
             budgets.byNode(now),
-            children.all(now),
+            Stream.concat(zombies.all(now).stream(), children.all(now).stream()).toList(),
             parts.sickNodes().diagnosis().lines());
     var verdict = Findings.verdict(from, nodes, counts, health);
     var store =

@@ -42,6 +42,7 @@ final class Findings {
    * The node that gives the verdict.
    *
    * @param notReady its failed checks, or an empty text
+   * @param faultyCode the warnings about zombies and children that stay down
    */
   record Viewpoint(
       String self,
@@ -49,7 +50,7 @@ final class Findings {
       QuorumHealth quorum,
       Optional<LogStatus> log,
       Map<String, BudgetStatus> budgets,
-      List<String> downChildren,
+      List<String> faultyCode,
       List<String> sickNodes) {}
 
   private record Finding(String level, String text) {}
@@ -86,7 +87,7 @@ final class Findings {
         it ->
             it.warnings()
                 .forEach(text -> findings.add(true, "warn", "the store may lose writes: " + text)));
-    from.downChildren().forEach(text -> findings.add(true, "warn", text));
+    from.faultyCode().forEach(text -> findings.add(true, "warn", text));
     findings.addStateWarnings();
     findings.addOverload(from.budgets());
     findings.addPlannedChanges();

@@ -24,6 +24,7 @@ sealed interface UsageFrame {
    * @param types without those that did nothing
    * @param budget empty from a node of an earlier version
    * @param downChildren the warning about supervised children that stay down
+   * @param zombies the warning about code that has outlived its right
    */
   record Usage(
       long slot,
@@ -32,7 +33,8 @@ sealed interface UsageFrame {
       Distribution storeReads,
       Map<String, TypeUsage> types,
       Optional<BudgetStatus> budget,
-      Optional<String> downChildren)
+      Optional<String> downChildren,
+      Optional<String> zombies)
       implements UsageFrame {
 
     TypeUsage allTypes() {

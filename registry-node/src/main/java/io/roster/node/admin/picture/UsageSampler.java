@@ -18,7 +18,8 @@ final class UsageSampler {
     this.meters = meters;
   }
 
-  Usage sample(long slot, BudgetStatus budget, Optional<String> downChildren) {
+  Usage sample(
+      long slot, BudgetStatus budget, Optional<String> downChildren, Optional<String> zombies) {
     return new Usage(
         slot,
         resources(),
@@ -26,7 +27,8 @@ final class UsageSampler {
         meters.storeReads.drain(),
         meters.endSlot(),
         Optional.of(budget),
-        downChildren);
+        downChildren,
+        zombies);
   }
 
   private Resources resources() {

@@ -1,8 +1,10 @@
 package io.roster.node.leases.internal;
 
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.holder.ZombieWatch;
 import io.roster.core.internal.patience.PatientTests;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
@@ -29,6 +31,7 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
       new Result.Failure(new CallFailure.Unknown("no reply in time"));
 
   private final NodeName node;
+  private final ZombieWatch zombies;
   private final RegistryService registry;
   private final RegistrySession session;
   private final PendingRequests<NodeName, Result> pending = new PendingRequests<>();
@@ -37,10 +40,11 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
   private volatile boolean isClosed;
   private volatile long busyUntilNanos;
 
-  public OwnSession(NodeId node, RegistryService registry) {
-    this.node = node.name();
+  public OwnSession(ProcessSystem system, RegistryService registry) {
+    node = system.node().name();
+    zombies = ProcessRuntime.of(system).zombies;
     this.registry = registry;
-    String address = LeaseOrigin.addressOf(node);
+    String address = LeaseOrigin.addressOf(system.node());
     session = new ClientRegistrySession(registry, List.of("*"), timers(), address, () -> false);
     busyUntilNanos = ticker().nowNanos();
   }
@@ -58,6 +62,11 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
   @Override
   public Timers timers() {
     return registry.part().timers();
+  }
+
+  @Override
+  public ZombieWatch zombies() {
+    return zombies;
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.roster.node.locks.internal;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.holder.CheckPace;
+import io.roster.core.internal.holder.Holder;
+import io.roster.core.internal.holder.HolderKind;
 import io.roster.core.internal.hook.Labelled;
 import io.roster.core.internal.hook.SteppedOutput;
 import io.roster.core.internal.process.ProcessRuntime;
@@ -11,10 +14,12 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.quorum.internal.Tenure;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The process that registers a lock's name for the lock's owner. Its exit releases the lock or
@@ -22,9 +27,13 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LockHolder {
 
+  public final CheckPace checks;
+
   private final ProcessSystem system;
   private final Tenure tenure;
   private final Pid pid;
+  private final String name;
+  private final Object owner;
   private final CountDownLatch exited = new CountDownLatch(1);
   private volatile boolean isReleased;
   private volatile long token;
@@ -35,10 +44,16 @@ public final class LockHolder {
   private int unreleased;
   private long closedInStep;
 
-  private LockHolder(ProcessSystem system, Tenure tenure, Pid pid) {
+  /** The code under the lock, from the first acquisition until the last is closed. */
+  private volatile @Nullable Holder code;
+
+  private LockHolder(ProcessSystem system, Tenure tenure, Owned lock) {
     this.system = system;
     this.tenure = tenure;
-    this.pid = pid;
+    checks = new CheckPace(system.ticker());
+    name = lock.name().value();
+    owner = lock.owner();
+    pid = system.spawn(new Waiting(owner));
   }
 
   private record Waiting(Object owner) implements ProcessBody, Labelled {
@@ -57,14 +72,30 @@ public final class LockHolder {
     }
   }
 
-  /** Starts a holder that exits with {@code owner}, a {@link Pid} or a {@link Thread}. */
-  public static LockHolder start(ProcessSystem system, Tenure tenure, Object owner) {
-    var holder = new LockHolder(system, tenure, system.spawn(new Waiting(owner)));
-    system.whenExited(holder.pid, _ -> holder.exited.countDown());
-    if (owner instanceof Pid process) {
+  /** Starts a holder that exits with the owner of the lock. */
+  public static LockHolder start(ProcessSystem system, Tenure tenure, Owned lock) {
+    var holder = new LockHolder(system, tenure, lock);
+    system.whenExited(holder.pid, holder::onExit);
+    if (lock.owner() instanceof Pid process) {
       holder.tieTo(process);
     }
     return holder;
+  }
+
+  private void onExit(ExitReason reason) {
+    exited.countDown();
+    if (reason instanceof ExitReason.Normal) {
+      endCode(); // with the thread that owned the lock
+    } else {
+      lose(reason.getClass().getSimpleName());
+    }
+  }
+
+  private void lose(String reason) {
+    Holder open = code;
+    if (open != null) {
+      open.lose(reason, checks);
+    }
   }
 
   private void tieTo(Pid owner) {
@@ -73,6 +104,10 @@ public final class LockHolder {
     ExitHook release =
         (_, reason) -> {
           owners.ownerExited(pid, reason);
+          if (code != null) {
+            endCode(); // the process is watched as a whole from now on
+            ProcessRuntime.of(system).holders.leaves(owner, name, token);
+          }
           release();
         };
     if (!system.onExit(owner, release)) {
@@ -112,6 +147,18 @@ public final class LockHolder {
     this.token = token;
     unclosed = 1;
     unreleased = 1;
+    beginCode();
+  }
+
+  private void beginCode() {
+    var runtime = ProcessRuntime.of(system);
+    code =
+        owner instanceof Pid process
+            ? runtime
+                .codeOf(process)
+                .map(it -> runtime.zombies.lock(HolderKind.LOCK, name, token, it.thread()))
+                .orElse(null)
+            : runtime.zombies.lock(HolderKind.LOCK, name, token);
   }
 
   /**
@@ -126,7 +173,9 @@ public final class LockHolder {
     if (!isAlive() || unreleased == 0 || (unclosed == 0 && closedInStep < step)) {
       return false;
     }
-    unclosed++;
+    if (unclosed++ == 0) {
+      beginCode();
+    }
     unreleased++;
     return true;
   }
@@ -139,16 +188,31 @@ public final class LockHolder {
 
   /** Ends one acquisition. The messages that a worker sent under the lock go out first. */
   public void close() {
-    if (isAlive()) {
-      long step = currentStep();
-      synchronized (this) {
-        if (--unclosed == 0) {
+    boolean isHeld = isAlive();
+    long step = currentStep();
+    synchronized (this) {
+      if (--unclosed == 0) {
+        if (!isHeld || !tenure.isHeld()) {
+          lose("it was no longer held");
+        }
+        endCode();
+        if (isHeld) {
           ProcessRuntime.of(system).onEffect();
         }
-        closedInStep = Math.max(closedInStep, step);
       }
+      closedInStep = Math.max(closedInStep, step);
+    }
+    if (isHeld) {
       SteppedOutput.Cleanup release = this::releaseOne;
       system.sendsThrough().orElse(Runnable::run).execute(release);
+    }
+  }
+
+  private void endCode() {
+    Holder open = code;
+    code = null;
+    if (open != null) {
+      open.end();
     }
   }
 
@@ -166,6 +230,7 @@ public final class LockHolder {
   }
 
   public void release() {
+    endCode();
     beforeRelease.run();
     isReleased = true;
     signal(pid, ExitReason.shutdown());

@@ -1,6 +1,7 @@
 package io.roster.node.quorum.internal;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -50,6 +51,7 @@ final class EndingOwners {
       remaining = List.copyOf(warned);
       warned.clear();
     }
+    remaining.forEach(owner -> ProcessRuntime.of(system).onOverdue(owner, REASON));
     remaining.forEach(this::kill);
   }
 

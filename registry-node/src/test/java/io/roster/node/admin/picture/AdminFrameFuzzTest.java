@@ -25,7 +25,8 @@ class AdminFrameFuzzTest {
           Optional.of(
               new BudgetStatus(
                   9, 8, 7, 6, List.of(new BudgetStatus.Waiting("mailbox", "cart/1", 5, 4)))),
-          Optional.of("1 supervised child stays down"));
+          Optional.of("1 supervised child stays down"),
+          Optional.of("a zombie"));
 
   @Test
   void frames() throws CodecException {

@@ -45,6 +45,7 @@ class LoadHistoryTest {
             Distribution.EMPTY,
             Map.of("cart", cart),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         20_000);
     history.add("a", load(9, 100, NodeMeters.BUCKETS.size()), 20_000);

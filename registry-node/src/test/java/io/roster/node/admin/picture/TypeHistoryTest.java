@@ -53,6 +53,7 @@ class TypeHistoryTest {
             EMPTY,
             types,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     history.add(usage, (slot + 1) * LoadHistory.SLOT_MILLIS);
   }

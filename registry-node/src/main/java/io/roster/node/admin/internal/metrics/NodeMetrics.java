@@ -15,6 +15,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.SystemStats;
 import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.NodeView;
@@ -129,6 +130,14 @@ public final class NodeMetrics implements AutoCloseable {
         "Messages in the longest mailbox",
         () -> scans.mailboxes().longest());
     gauge("roster.processes", "Processes of this node", () -> parts.system().stats().processes());
+    for (String kind : List.of("process", "leader", "lock")) {
+      gauge(
+          "roster.zombies",
+          "Code that still runs after it has lost its process, term or lock",
+          () -> ProcessRuntime.of(parts.system()).zombies.count(kind),
+          "kind",
+          kind);
+    }
     gauge("roster.names", "Global names in this node's replica", scans::names);
     installBudget(parts.services().budget());
     installNameBudget(NameBudget.of(parts.system()));

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.holder.ZombieWatch;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes;
@@ -32,10 +33,31 @@ public record ProcessRoutes(LiveView view) {
 
   private static final Pattern PID = Pattern.compile("<.+\\.(\\d{1,18})>");
 
+  /** Each costs a walk of its stack. */
+  private static final int ZOMBIES_MAX = 20;
+
+  public static final String ZOMBIES = "/processes/zombies";
+
+  /** {@code shown} has the first few of {@code count}. The components are JSON keys. */
+  public record ZombieList(int count, List<ListedZombie> shown) {}
+
+  /** {@code kind} is {@code process}, {@code leader} or {@code lock}. */
+  public record ListedZombie(String kind, long ageMs, String description, List<String> stack) {}
+
   public void install(AdminRoutes routes) {
     routes.get("/names", this::names);
     routes.get("/names/{name}", this::name);
     routes.get("/processes", this::processes);
+    routes.get(ZOMBIES, _ -> zombies());
+  }
+
+  private ZombieList zombies() {
+    ZombieWatch zombies = ProcessRuntime.of(view.parts().system()).zombies;
+    List<ListedZombie> shown =
+        zombies.list(ZOMBIES_MAX).stream()
+            .map(it -> new ListedZombie(it.kind().label(), it.millis(), it.describe(), it.frames()))
+            .toList();
+    return new ZombieList(Math.max(shown.size(), zombies.count()), shown);
   }
 
   private Object names(Request request) {

@@ -7,6 +7,8 @@ import com.google.gson.JsonObject;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView;
+import io.roster.node.admin.internal.registry.ProcessRoutes;
+import io.roster.node.admin.internal.registry.ProcessRoutes.ZombieList;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.JsonArgument;
@@ -87,13 +89,35 @@ public final class AdminCommands {
 
   @Command(
       description = {
-        "Shows the processes of one node, including its own parts.",
+        "Shows the processes of one node, including its own parts, and then any zombies with their stacks.",
         "The supervisor 'roster' runs the parts roster.gossip, roster.links, roster.names,",
         "roster.health, roster.lookups, roster.groups, roster.workers, roster.clients and roster.admin."
       })
   static int ps(@Mixin AdminConsole admin, @Mixin ListOptions options) {
-    return admin.list(
-        "processes", "/processes", options, "pid", "name", "kind", "status", "mailbox", "handled");
+    int code =
+        admin.list(
+            "processes",
+            "/processes",
+            options,
+            "pid",
+            "name",
+            "kind",
+            "status",
+            "mailbox",
+            "handled");
+    // An older node lacks the route.
+    admin.client().find(ProcessRoutes.ZOMBIES, ZombieList.class).ifPresent(it -> print(admin, it));
+    return code;
+  }
+
+  private static void print(AdminConsole admin, ZombieList zombies) {
+    for (var zombie : zombies.shown()) {
+      admin.hint("\nzombie: " + zombie.description());
+      zombie.stack().forEach(frame -> admin.hint("    at " + frame));
+    }
+    if (zombies.count() > zombies.shown().size()) {
+      admin.hint("\nand %d more zombies".formatted(zombies.count() - zombies.shown().size()));
+    }
   }
 
   @Command(description = "Shows the locks that are held, with their holders, tokens and waiters.")

@@ -48,6 +48,8 @@ public final class NameHistory {
 
   public final LeaseOwners leases = new LeaseOwners();
 
+  public final OwnerCode code;
+
   private final NodeId self;
   private final Replica replica;
   private final Membership membership;
@@ -80,6 +82,7 @@ public final class NameHistory {
   public record Recalled(String node, List<OwnerNote> notes, long sinceMs, boolean truncated) {}
 
   public NameHistory(ProcessSystem system, Replica replica, Membership membership) {
+    code = new OwnerCode(system, leases);
     self = system.node();
     this.replica = replica;
     this.membership = membership;

@@ -1,0 +1,38 @@
+package io.roster.core.internal.holder;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Tells the frames of an application from those of the JDK, of Roster and of its libraries. */
+final class AppFrames {
+  private static final Pattern NOT_THE_APPLICATION =
+      Pattern.compile(
+          "(javax?|jdk|sun|com\\.(sun|google|hazelcast)|io\\.(netty|microraft)"
+              + "|io\\.roster\\.(core|net|node|worker|sql|spring|junit))\\..*"
+              // Generated classes have other names in each JVM.
+              + "|.*\\$\\$.*");
+
+  private AppFrames() {}
+
+  static boolean isApplication(String className) {
+    return !NOT_THE_APPLICATION.matcher(className).matches();
+  }
+
+  /** The innermost frame of the application. */
+  static Optional<String> first(Stream<StackTraceElement> stack) {
+    return stack.filter(it -> isApplication(it.getClassName())).findFirst().map(AppFrames::text);
+  }
+
+  /** The application's frame that has called Roster on this thread, or an empty text. */
+  static String caller() {
+    return first(Stream.of(new Throwable().getStackTrace())).orElse("");
+  }
+
+  /** Omits the class loader and the module. */
+  static String text(StackTraceElement frame) {
+    return new StackTraceElement(
+            frame.getClassName(), frame.getMethodName(), frame.getFileName(), frame.getLineNumber())
+        .toString();
+  }
+}
