@@ -23,12 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code roster drill app}. */
@@ -38,13 +40,16 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs your application on local nodes through splits, kills and pauses. Needs no root.",
       "Exit code 0 only if, after each fault, all nodes agree on one living owner for each name,"
-          + " and the names of --keep and all supervisors that gave up have returned. Other lost names are only listed."
+          + " and the names of --keep and all supervisors that gave up have returned. Other lost names are only listed.",
+      "It records when the code of each name, lock and election runs, and warns of code that outlives its right."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class AppDrillCommand implements RosterCommand {
   private static final int NODES_MAX = 9;
   private static final int PORT_MAX = 65_000;
   private static final int ROUNDS_MAX = 1_000;
+  private static final Duration HOLD = Duration.ofSeconds(8);
+  private static final Duration HAND_OVER = Duration.ofSeconds(30);
 
   @Spec private CommandSpec spec;
   @Mixin private final DrillRunner runner = new DrillRunner();
@@ -73,7 +78,7 @@ final class AppDrillCommand implements RosterCommand {
   @Option(
       names = "--strict",
       description =
-          "Fail on any warning, such as a kept or lost state, a child that stays down, a dead letter or a load that had to be killed.")
+          "Fail on any warning, such as code that outlives its name, lock or term, a kept or lost state, a child that stays down, a dead letter or a load that had to be killed.")
   private boolean isStrict;
 
   @Option(
@@ -106,7 +111,8 @@ final class AppDrillCommand implements RosterCommand {
       split = ",",
       defaultValue = "split,kill,pause",
       description =
-          "split: a cut between two sides; kill: kill -9 and a restart; pause: SIGSTOP. Default: all.")
+          "split: a cut between two sides; kill: kill -9 and a restart; pause: SIGSTOP;"
+              + " restart: SIGTERM and a start; one-way: nothing that one node sends arrives. Default: ${DEFAULT-VALUE}.")
   private List<AppFault.Kind> faults;
 
   @Option(
@@ -134,11 +140,11 @@ final class AppDrillCommand implements RosterCommand {
   @Option(
       names = "--hold",
       paramLabel = "TIME",
-      defaultValue = "8s",
       converter = DurationConverter.class,
       description =
-          "A fault lasts this long, and until the nodes have noticed it. Default: ${DEFAULT-VALUE}.")
-  private Duration hold;
+          "A fault lasts this long, and until the nodes have noticed it. Default: 8s, and up to 30s more"
+              + " until the locks, elections and leased names that it cuts off have changed hands.")
+  private @Nullable Duration hold;
 
   @Option(
       names = "--recover-within",
@@ -214,14 +220,20 @@ final class AppDrillCommand implements RosterCommand {
         NODES_MAX,
         nodes);
     var kinds = faults.stream().distinct().toList();
-    checkArgument(!kinds.isEmpty(), "option --faults: expected split, kill or pause, got: none");
+    checkArgument(
+        !kinds.isEmpty(),
+        "option --faults: expected split, kill, pause, restart or one-way, got: none");
     int count = rounds == null ? kinds.size() * nodes : rounds;
     checkArgument(
         count >= 1 && count <= ROUNDS_MAX,
         "option --rounds: expected 1 to %s, got: %s",
         ROUNDS_MAX,
         count);
-    for (Duration time : List.of(warmUp, hold, recovery)) {
+    var times =
+        hold == null
+            ? new AppPlan.Times(warmUp, HOLD, HAND_OVER, recovery)
+            : new AppPlan.Times(warmUp, hold, Duration.ZERO, recovery);
+    for (Duration time : List.of(warmUp, times.hold(), recovery)) {
       checkArgument(time.toDays() == 0, "expected a time below 24h, got: %sh", time.toHours());
     }
     checkArgument(
@@ -244,6 +256,20 @@ final class AppDrillCommand implements RosterCommand {
         seed,
         AppFault.schedule(kinds, layout.names(), count, seed),
         new AppPlan.Demands(keep, Strings.nullToEmpty(check), isStrict),
-        new AppPlan.Times(warmUp, hold, recovery));
+        times,
+        repeat());
+  }
+
+  /** This command with its seed, for a shell. */
+  private String repeat() {
+    ParseResult own = spec.commandLine().getParseResult();
+    var words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+    if (!own.hasMatchedOption("--seed")) {
+      int end = words.indexOf("--");
+      words.addAll(end < 0 ? words.size() : end, List.of("--seed", Long.toString(seed)));
+    }
+    return words.stream()
+        .map(it -> it.matches("[\\w@%+=:,./-]+") ? it : "'" + it.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" ", spec.root().name() + " ", ""));
   }
 }

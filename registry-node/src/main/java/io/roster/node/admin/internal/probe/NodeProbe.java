@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.holder.HolderJournal;
 import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.core.internal.supervisor.DownSupervisors;
 import io.roster.core.process.ProcessSystem;
@@ -57,7 +58,11 @@ public final class NodeProbe {
       this(pid, node, runsHere, pid);
     }
 
-    /** Its node, or else its description. */
+    public boolean isLease() {
+      return id.startsWith("lease ");
+    }
+
+    /** Its node, or else the description of a holder outside the cluster. */
     public String place() {
       return node.isEmpty() ? holder : node;
     }
@@ -109,7 +114,11 @@ public final class NodeProbe {
     var changed = ImmutableMap.copyOf(Sets.difference(now.entrySet(), reported.entrySet()));
     var gone = Set.copyOf(Sets.difference(reported.keySet(), now.keySet()));
     reported = now;
-    return new Sample(++serial, status(), changed, gone);
+    Status status = status();
+    if (status.obstacle().isEmpty()) {
+      HolderJournal.recordWrites(); // not earlier, when it would slow the start
+    }
+    return new Sample(++serial, status, changed, gone);
   }
 
   private Owner owner(Pid pid) {

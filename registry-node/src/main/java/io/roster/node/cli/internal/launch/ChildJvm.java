@@ -4,7 +4,9 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
  */
 public final class ChildJvm {
   private final List<String> options = new ArrayList<>();
+  private final Map<String, String> variables = new HashMap<>();
   private String classPath = System.getProperty("java.class.path");
   private Predicate<String> isWithheld = _ -> false;
 
@@ -55,6 +58,11 @@ public final class ChildJvm {
     return this;
   }
 
+  public ChildJvm variables(Map<String, String> more) {
+    variables.putAll(more);
+    return this;
+  }
+
   /** The caller chooses where the output goes, and ends the process. */
   public ProcessBuilder builder(String mainClass, List<String> arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -63,6 +71,7 @@ public final class ChildJvm {
     builder.command().add(mainClass);
     builder.command().addAll(arguments);
     builder.environment().keySet().removeIf(isWithheld);
+    builder.environment().putAll(variables);
     return builder;
   }
 }

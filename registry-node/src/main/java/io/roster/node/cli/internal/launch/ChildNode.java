@@ -21,6 +21,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +145,18 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
       shell.getOutputStream().close();
       shell.onExit().join();
     };
+  }
+
+  /** Sends SIGTERM, and waits for the exit. Returns false if the node had to be killed. */
+  public boolean stop(Duration grace) throws InterruptedException {
+    if (group.isPresent()) {
+      var _ = group.get().end(grace);
+      return !group.get().wasKilled();
+    }
+    process.toHandle().destroy(); // Process.destroy would close its input, on which it halts
+    boolean hasExited = process.waitFor(grace);
+    kill();
+    return hasExited;
   }
 
   /** Sends SIGKILL, also to what an application has left behind, and waits for the exit. */

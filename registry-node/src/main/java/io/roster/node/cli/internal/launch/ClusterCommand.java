@@ -162,7 +162,7 @@ public final class ClusterCommand implements RosterCommand {
     Path log = folder.resolve(node.name() + ".log");
     return nodeCommand == null
         ? ChildNode.start(network.jvmOption(node.name()), flags, log)
-        : EmbeddedLaunch.start(nodeCommand, flags, network.detourOf(node.name()), log);
+        : EmbeddedLaunch.start(nodeCommand, flags, network.detourOf(node.name()).variables(), log);
   }
 
   /** Before any node starts, because it would join the nodes that have these ports. */

@@ -3,7 +3,6 @@ package io.roster.node.cli.internal.launch;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Maps;
-import io.roster.net.internal.detour.Detour;
 import io.roster.net.internal.input.OptionNames;
 import io.roster.node.admin.internal.probe.ParentTerms;
 import io.roster.node.cli.internal.registry.ChildGroup;
@@ -48,12 +47,16 @@ public final class EmbeddedLaunch {
     modules.forEach(ModulePath::requireJars);
   }
 
-  /** {@code flags} are those of {@code roster node}. All output goes to {@code log}. */
-  public static ChildNode start(String command, List<String> flags, Detour detour, Path log) {
+  /**
+   * {@code flags} are those of {@code roster node}, and {@code more} are further variables. All
+   * output goes to {@code log}.
+   */
+  public static ChildNode start(
+      String command, List<String> flags, Map<String, String> more, Path log) {
     Map<String, String> variables = variables(flags);
     NodeOptions options = OptionsReader.layered(Path.of(""), variables, Map.of()).node();
     variables.put("SERVER_PORT", Integer.toString(options.gossipPort() + SERVER_PORT));
-    variables.putAll(detour.variables());
+    variables.putAll(more);
     variables.putAll(ParentTerms.of(options, log).variables());
     var builder =
         new ProcessBuilder()

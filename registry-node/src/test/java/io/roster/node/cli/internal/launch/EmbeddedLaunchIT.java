@@ -26,7 +26,7 @@ class EmbeddedLaunchIT {
   }
 
   private ChildNode start(String command) {
-    return EmbeddedLaunch.start(command, FLAGS, new Detour(1, 2, 7002, List.of()), log);
+    return EmbeddedLaunch.start(command, FLAGS, new Detour(1, 2, 7002, List.of()).variables(), log);
   }
 
   private String causeOf(String command) throws InterruptedException {

@@ -52,6 +52,8 @@ record AppCensus(Duration at, Map<String, View> views) {
   boolean shows(AppFault fault) {
     List<String> struck = fault.nodes();
     return views.entrySet().stream()
+        // A node that nobody hears still hears the others.
+        .filter(it -> fault.kind() != AppFault.Kind.ONE_WAY || !struck.contains(it.getKey()))
         .allMatch(
             it ->
                 it.getValue().status().members().stream()

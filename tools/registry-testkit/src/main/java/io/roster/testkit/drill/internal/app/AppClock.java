@@ -16,10 +16,26 @@ final class AppClock {
 
   private final ZonedDateTime start = ZonedDateTime.now(ZoneId.systemDefault());
   private final Stopwatch watch = Stopwatch.createStarted();
+  private Duration drift = Duration.ZERO;
 
   /** The time since the midnight before the start. It never decreases. */
   Duration now() {
     return watch.elapsed().plusNanos(start.toLocalTime().toNanoOfDay());
+  }
+
+  /** The time of this clock at which the system's clock showed {@code epochMs}. */
+  Duration timeOf(long epochMs) {
+    return Duration.ofNanos(start.toLocalTime().toNanoOfDay())
+        .plus(Duration.between(start.toInstant(), Instant.ofEpochMilli(epochMs)))
+        .plus(drift);
+  }
+
+  /** Follows a step of the system's clock, but not the jitter between two readings. */
+  void adjust() {
+    Duration step = now().minus(timeOf(System.currentTimeMillis()));
+    if (step.abs().toSeconds() > 0) {
+      drift = drift.plus(step);
+    }
   }
 
   long startMs() {

@@ -22,11 +22,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes with a user's application on loopback, set up like those of {@code roster cluster}, so that
@@ -35,8 +38,11 @@ import java.util.UUID;
 final class AppCluster implements AutoCloseable {
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
+
   private record Running(ChildNode child, ProbeReader probe) {}
 
+  final AppJournals journals;
   private final AppPlan.Nodes nodes;
   private final ClusterLayout layout;
   private final Path tokens;
@@ -47,6 +53,7 @@ final class AppCluster implements AutoCloseable {
   private final Map<String, Running> running = new TreeMap<>();
   private List<String> silent = List.of();
   private Closeable pause = () -> {};
+  private @Nullable FutureTask<Boolean> stop;
   private boolean hasFormed;
 
   /** Why each node has not been ready since its start. */
@@ -57,6 +64,7 @@ final class AppCluster implements AutoCloseable {
     this.logs = Files.createDirectories(logs).toAbsolutePath();
     layout = nodes.layout();
     data = this.logs.resolve("data-" + UUID.randomUUID());
+    journals = new AppJournals(data.resolve(".journals"));
     tokens = this.logs.resolve("http-tokens.jsonl");
     Files.deleteIfExists(tokens);
     token = HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of("*"));
@@ -93,19 +101,41 @@ final class AppCluster implements AutoCloseable {
 
   void apply(AppFault fault) throws IOException {
     List<String> struck = fault.nodes();
-    silent = fault.kind() == AppFault.Kind.SPLIT ? List.of() : struck;
+    silent = fault.kind().leavesRunning() ? List.of() : struck;
     switch (fault.kind()) {
       case SPLIT -> network.cut((from, to) -> struck.contains(from) != struck.contains(to));
+      case ONE_WAY -> network.cut((from, to) -> struck.contains(from) && !struck.contains(to));
+      case RESTART -> beginStop(node(struck.getFirst()).child());
       case KILL -> node(struck.getFirst()).child().kill();
       case PAUSE -> pause = node(struck.getFirst()).child().pause();
     }
   }
 
+  private void beginStop(ChildNode child) {
+    stop = new FutureTask<>(() -> child.stop(STOP_TIMEOUT));
+    Thread.ofVirtual().start(stop);
+  }
+
+  /** Whether a node is still stopping. Throws if it has not stopped in time. */
+  boolean isStopping() {
+    if (stop == null || !stop.isDone()) {
+      return stop != null;
+    }
+    boolean hasStopped = stop.resultNow();
+    checkState(
+        hasStopped,
+        "node %s had to be killed %s s after SIGTERM",
+        silent.getFirst(),
+        STOP_TIMEOUT.toSeconds());
+    stop = null;
+    return false;
+  }
+
   void undo(AppFault fault) throws IOException {
     silent = List.of();
     switch (fault.kind()) {
-      case SPLIT -> network.heal();
-      case KILL -> start(fault.nodes());
+      case SPLIT, ONE_WAY -> network.heal();
+      case KILL, RESTART -> start(fault.nodes());
       case PAUSE -> pause.close();
     }
   }
@@ -161,10 +191,12 @@ final class AppCluster implements AutoCloseable {
     }
     Path log = logs.resolve(name + ".log");
     if (!nodes.command().isEmpty()) {
-      return EmbeddedLaunch.start(nodes.command(), flags, network.detourOf(name), log);
+      var variables = new HashMap<>(journals.variables(name));
+      variables.putAll(network.detourOf(name).variables());
+      return EmbeddedLaunch.start(nodes.command(), flags, variables, log);
     }
     var output = ProcessBuilder.Redirect.to(logs.resolve(name + ".out").toFile());
-    return ChildNode.start(jvm(name), flags, output, log);
+    return ChildNode.start(jvm(name).variables(journals.variables(name)), flags, output, log);
   }
 
   private ChildJvm jvm(String name) {
@@ -194,5 +226,6 @@ final class AppCluster implements AutoCloseable {
     running.values().forEach(node -> node.child().kill());
     network.close();
     pause.close();
+    journals.delete();
   }
 }

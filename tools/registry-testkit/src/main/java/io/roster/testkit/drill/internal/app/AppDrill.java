@@ -2,6 +2,7 @@ package io.roster.testkit.drill.internal.app;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.roster.node.cli.internal.launch.StartWatch;
 import io.roster.testkit.drill.Poll;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,7 @@ public final class AppDrill {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
   private static final Duration LOAD_GRACE = Duration.ofSeconds(10);
   private static final Duration MERGE_WAIT = Duration.ofSeconds(15);
+  private static final Duration JUDGEMENT_WAIT = Duration.ofSeconds(15);
   private static final Duration CHECK_TIMEOUT_MIN = Duration.ofMinutes(1);
 
   private final AppPlan plan;
@@ -32,6 +35,7 @@ public final class AppDrill {
   private final Consumer<String> progress;
   private final AppChecker checker;
   private final AppTimeline timeline;
+  private final CodeJudge judge;
   private final AppInquiry inquiry;
   private final AppClock clock = new AppClock();
   private final List<AppVerdict.Round> rounds = new ArrayList<>();
@@ -48,6 +52,7 @@ public final class AppDrill {
     this.progress = progress;
     checker = new AppChecker(plan.demands().keep());
     timeline = new AppTimeline(plan.demands().keep());
+    judge = new CodeJudge(timeline, findings, plan.nodes().layout().hasQuorum());
     inquiry = new AppInquiry(cluster, findings, clock.startMs());
   }
 
@@ -70,6 +75,7 @@ public final class AppDrill {
     }
     runFaults(command, logs.resolve("command.log"));
     if (hasFaulted) {
+      noteUntested();
       inquiry.readStore(findings.complaints().isEmpty() ? MERGE_WAIT : Duration.ZERO);
       inquiry.explain(checker.lost());
     }
@@ -82,7 +88,16 @@ public final class AppDrill {
     if (plan.demands().isStrict()) {
       findings.failOnWarnings();
     }
-    return new AppVerdict(plan, rounds, checker, timeline, findings);
+    return new AppVerdict(plan, rounds, checker, timeline, judge.ledger, findings);
+  }
+
+  private void noteUntested() {
+    List<String> names = timeline.withoutFailover();
+    if (!names.isEmpty()) {
+      findings.note(
+          "never had a failover (%d): %s"
+              .formatted(names.size(), AppChecker.examples(names, it -> it)));
+    }
   }
 
   private void runFaults(List<String> command, Path log) throws IOException, InterruptedException {
@@ -95,13 +110,17 @@ public final class AppDrill {
         say(
             "running the command with ROSTER_CONNECT=%s; output: %s"
                 .formatted(cluster.variables().get("ROSTER_CONNECT"), log));
-        load = Optional.of(new AppLoad(command, cluster.variables(), log));
+        var variables = new HashMap<>(cluster.variables());
+        variables.putAll(cluster.journals.variables(AppJournals.LOAD));
+        load = Optional.of(new AppLoad(command, variables, log));
       }
       warmUp();
       for (AppFault fault : plan.faults()) {
         round(fault);
       }
       awaitStragglers();
+      watch(StaleWrites.MARGIN); // for work that has outlived an owner of the last fault
+      var _ = await(JUDGEMENT_WAIT, census -> judge.undecided(census.at()));
       checker
           .unmatched()
           .forEach(
@@ -110,6 +129,7 @@ public final class AppDrill {
     } catch (IllegalStateException e) {
       findings.fail(String.valueOf(e.getMessage()));
     } finally {
+      judge.finish(readJournals());
       hasLoadEnded = true;
       load.ifPresent(it -> it.stop(LOAD_GRACE, findings));
     }
@@ -159,7 +179,7 @@ public final class AppDrill {
   private void round(AppFault fault) throws IOException, InterruptedException {
     // A killed node forgets its history and its children.
     inquiry.readHistory();
-    if (fault.kind() == AppFault.Kind.KILL) {
+    if (fault.kind().endsJvm()) {
       Maps.filterKeys(last.views(), fault.nodes()::contains).forEach(findings::addChildren);
     }
     int number = rounds.size() + 1;
@@ -169,19 +189,18 @@ public final class AppDrill {
     timeline.mark(number + ": " + fault, clock.now());
     var recoveryMs = OptionalLong.empty();
     try {
-      cluster.apply(fault);
-      watch(plan.times().hold());
-      require(
-          "during " + fault,
-          census -> census.shows(fault) ? List.of() : List.of("a node has not noticed the fault"));
+      hold(fault);
       say(
           switch (fault.kind()) {
-            case SPLIT -> "healing the network";
-            case KILL -> "restarting " + fault.nodes().getFirst();
+            case SPLIT, ONE_WAY -> "healing the network";
+            case KILL, RESTART -> "restarting " + fault.nodes().getFirst();
             case PAUSE -> "resuming " + fault.nodes().getFirst();
           });
       var recovery = Stopwatch.createStarted();
       timeline.mark(number + ": " + fault.undoing(), clock.now());
+      if (fault.kind() == AppFault.Kind.PAUSE) {
+        judge.ledger.resume(fault.nodes().getFirst(), readJournals());
+      }
       cluster.undo(fault);
       awaitStart("after " + fault);
       recover("after " + fault);
@@ -190,6 +209,48 @@ public final class AppDrill {
     } finally {
       rounds.add(new AppVerdict.Round(fault, recoveryMs, checker.names(), checker.lost().size()));
     }
+  }
+
+  private void hold(AppFault fault) throws IOException, InterruptedException {
+    var _ = readJournals();
+    timeline.faultBegins(fault);
+    HandOvers handOvers = judge.beginFault(fault, plan.nodes().goOnIn(fault), last);
+    cluster.apply(fault);
+    if (fault.kind() == AppFault.Kind.PAUSE) {
+      judge.ledger.pause(fault.nodes().getFirst(), readJournals());
+    }
+    var _ =
+        await(
+            Duration.ofDays(1),
+            _ -> cluster.isStopping() ? List.of("the node is stopping") : List.of());
+    watch(plan.times().hold());
+    require(
+        "during " + fault,
+        census -> census.shows(fault) ? List.of() : List.of("a node has not noticed the fault"));
+    if (plan.times().handOver().isPositive()) {
+      await(
+              plan.times().handOver(),
+              census ->
+                  Lists.transform(handOvers.pending(census), it -> it + " has not changed hands"))
+          .stream()
+          .limit(AppChecker.EXAMPLES_MAX)
+          .forEach(
+              it ->
+                  findings.note(
+                      "%s within %d s of %s. Does another node want it? A longer --hold may help"
+                          .formatted(
+                              it,
+                              plan.times().hold().plus(plan.times().handOver()).toSeconds(),
+                              fault)));
+    }
+  }
+
+  /** Returns the time up to which it has read them. */
+  private Duration readJournals() {
+    clock.adjust();
+    Duration now = clock.now();
+    cluster.journals.read(now, clock::timeOf).forEach(judge::add);
+    return now;
   }
 
   /** No round waits for the names without a kept prefix. */
@@ -249,7 +310,8 @@ public final class AppDrill {
   }
 
   private AppCensus census() throws InterruptedException {
-    last = new AppCensus(clock.now(), cluster.views());
+    Map<String, AppCensus.View> views = cluster.views();
+    last = new AppCensus(hasLoadEnded ? clock.now() : readJournals(), views);
     // The names that end with the load were not lost to a fault.
     if (!hasLoadEnded) {
       checker.add(last);

@@ -11,18 +11,33 @@ import java.util.stream.Stream;
 /**
  * One fault of a drill.
  *
- * @param nodes the node that is killed or paused, or the nodes that are cut off from the others
+ * @param nodes the node that is killed, paused or stopped, or the nodes that are cut off from the
+ *     others
  */
 public record AppFault(Kind kind, List<String> nodes) {
 
   public enum Kind {
     SPLIT,
     KILL,
-    PAUSE;
+    PAUSE,
+    /** An orderly stop, and then a start. */
+    RESTART,
+    /** Nothing that one node sends arrives. */
+    ONE_WAY;
+
+    /** Whether the struck nodes go on running, and reply to the drill. */
+    boolean leavesRunning() {
+      return this == SPLIT || this == ONE_WAY;
+    }
+
+    /** Whether the struck node forgets all that it has in memory. */
+    boolean endsJvm() {
+      return this == KILL || this == RESTART;
+    }
 
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -53,8 +68,9 @@ public record AppFault(Kind kind, List<String> nodes) {
   /** The verb for the end of this fault. */
   String undoing() {
     return switch (kind) {
-      case SPLIT -> "heal";
+      case SPLIT, ONE_WAY -> "heal";
       case KILL -> "restart";
+      case RESTART -> "start";
       case PAUSE -> "resume";
     };
   }

@@ -15,6 +15,7 @@ final class AppFindings {
   final AppReasons reasons = new AppReasons();
   private final Set<String> complaints = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> reported = new HashSet<>();
 
   static String withoutPasswords(String text) {
@@ -27,6 +28,11 @@ final class AppFindings {
 
   void warn(String text) {
     warnings.add(withoutPasswords(text));
+  }
+
+  /** What the drill has not exercised. It fails no drill. */
+  void note(String text) {
+    notes.add(withoutPasswords(text));
   }
 
   void addChildren(String node, AppCensus.View view) {
@@ -63,6 +69,10 @@ final class AppFindings {
 
   List<String> complaints() {
     return List.copyOf(complaints);
+  }
+
+  List<String> notes() {
+    return List.copyOf(notes);
   }
 
   List<String> warnings() {

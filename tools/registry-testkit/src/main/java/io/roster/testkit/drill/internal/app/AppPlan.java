@@ -6,13 +6,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** What a drill of an application does and demands. */
-public record AppPlan(Nodes nodes, long seed, List<AppFault> faults, Demands demands, Times times) {
+/**
+ * What a drill of an application does and demands. {@code repeat} is the command for the same
+ * drill.
+ */
+public record AppPlan(
+    Nodes nodes, long seed, List<AppFault> faults, Demands demands, Times times, String repeat) {
 
   /** The cluster. {@code command} and {@code store} may be empty. */
   public record Nodes(ClusterLayout layout, List<Path> modules, String command, String store) {
     List<String> names() {
       return layout.names();
+    }
+
+    /** Whether the nodes that the fault spares can grant names. */
+    boolean goOnIn(AppFault fault) {
+      return !layout.hasQuorum() || 2 * fault.nodes().size() < layout.size();
     }
 
     String describe() {
@@ -32,5 +41,8 @@ public record AppPlan(Nodes nodes, long seed, List<AppFault> faults, Demands dem
    */
   public record Demands(List<String> keep, String check, boolean isStrict) {}
 
-  public record Times(Duration warmUp, Duration hold, Duration recovery) {}
+  /**
+   * {@code handOver} is how much longer than {@code hold} a fault may last for {@link HandOvers}.
+   */
+  public record Times(Duration warmUp, Duration hold, Duration handOver, Duration recovery) {}
 }

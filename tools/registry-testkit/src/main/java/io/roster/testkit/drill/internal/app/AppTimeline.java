@@ -1,9 +1,11 @@
 package io.roster.testkit.drill.internal.app;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import io.roster.core.internal.holder.HolderKind;
 import io.roster.node.admin.internal.probe.NodeProbe.Owner;
+import io.roster.node.names.claim.Claim;
 import io.roster.testkit.report.Chart;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class AppTimeline {
   static final int LANES_MAX = 40;
 
-  record Gap(String name, NameLane.Span span) {}
+  /** A name of {@code --keep} with its longest time without an owner. */
+  record Gap(String name, NameLane.Span span, int failovers) {}
 
   /** At most one point for each census, node and kind of event. */
   private final Chart chart =
@@ -41,8 +44,28 @@ final class AppTimeline {
     chart.mark(label, at.toMillis() / 1e3);
   }
 
+  void faultBegins(AppFault fault) {
+    lanes.values().forEach(lane -> lane.faultBegins(fault.nodes()));
+  }
+
+  /** From now on, only the journals say where the owners of this name run. */
+  void add(String name, HolderRun changed, List<HolderRun> running, Duration at) {
+    NameLane lane = lanes.computeIfAbsent(name, _ -> new NameLane(at));
+    lane.kind = changed.kind;
+    lane.see(
+        running.stream()
+            .map(it -> it.jvm.place() + (it.stack.isEmpty() ? "" : NameLane.ZOMBIE))
+            .toList(),
+        at);
+    lane.isNotable |= changed.wasStruck || lane.wasContested() || changed.kind == HolderKind.LEADER;
+    // A load may take any number of locks and names for a moment each.
+    if (!lane.hasOwner() && !lane.isNotable) {
+      lanes.remove(name);
+    }
+  }
+
   void add(AppCensus census) {
-    ListMultimap<String, String> owners = ArrayListMultimap.create();
+    SetMultimap<String, String> owners = LinkedHashMultimap.create();
     census
         .views()
         .forEach(
@@ -57,13 +80,20 @@ final class AppTimeline {
                       "peer down")
                   .forEach(point);
               changes(owned.put(node, own), own, "granted", "ended").forEach(point);
-              own.forEach(it -> owners.put(it.getKey(), node));
+              own.forEach(
+                  it ->
+                      owners.put(
+                          it.getKey(), it.getValue().isLease() ? it.getValue().place() : node));
             });
-    if (chart.marks().isEmpty()) {
-      lanes.keySet().retainAll(owners.keySet()); // no fault has ended the others
-    }
     owners.keySet().forEach(name -> lanes.computeIfAbsent(name, _ -> new NameLane(census.at())));
-    lanes.forEach((name, lane) -> lane.see(owners.get(name), census.at()));
+    lanes.forEach(
+        (name, lane) -> {
+          lane.isNotable |= owners.containsKey(name);
+          lane.see(lane.kind == null ? List.copyOf(owners.get(name)) : lane.nodes(), census.at());
+        });
+    if (chart.marks().isEmpty()) {
+      lanes.values().removeIf(lane -> !lane.hasOwner()); // no fault has ended them
+    }
   }
 
   private static <T> List<String> changes(
@@ -82,11 +112,20 @@ final class AppTimeline {
   List<Gap> gaps() {
     return lanes.entrySet().stream()
         .filter(it -> isKept(it.getKey()))
-        .map(it -> new Gap(it.getKey(), it.getValue().longestGap()))
+        .map(it -> new Gap(it.getKey(), it.getValue().longestGap(), it.getValue().failovers()))
         .sorted(
             Comparator.comparing((Gap it) -> it.span().length())
                 .reversed()
                 .thenComparing(Gap::name))
+        .toList();
+  }
+
+  /** The elections and the names of {@code --keep} that no other node has ever taken over. */
+  List<String> withoutFailover() {
+    return lanes.entrySet().stream()
+        .filter(it -> isKept(it.getKey()) || it.getValue().kind == HolderKind.LEADER)
+        .filter(it -> it.getValue().failovers() == 0)
+        .map(Map.Entry::getKey)
         .toList();
   }
 
@@ -123,7 +162,7 @@ final class AppTimeline {
   }
 
   private boolean isKept(String name) {
-    return keep.stream().anyMatch(name::startsWith);
+    return !name.startsWith(Claim.LOCK_PREFIX) && keep.stream().anyMatch(name::startsWith);
   }
 
   Chart chart() {

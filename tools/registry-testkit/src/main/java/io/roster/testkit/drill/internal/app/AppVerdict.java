@@ -37,6 +37,9 @@ public final class AppVerdict {
   private final List<AppTimeline.Gap> gaps;
   private final Map<String, String> reasons;
   private final List<Owner> contests;
+  private final List<Overlap> overlaps;
+  private final long unlisted;
+  private final List<String> notes;
   private final List<String> complaints;
   private final List<String> warnings;
 
@@ -45,6 +48,7 @@ public final class AppVerdict {
       List<Round> rounds,
       AppChecker end,
       AppTimeline timeline,
+      RunLedger ledger,
       AppFindings findings) {
     this.plan = plan;
     this.rounds = List.copyOf(rounds);
@@ -54,8 +58,25 @@ public final class AppVerdict {
     this.gaps = timeline.gaps();
     this.reasons = findings.reasons.of(lost, Lists.transform(rounds, Round::fault));
     this.contests = findings.reasons.contests();
+    // The application's faults first.
+    this.overlaps =
+        ledger.overlaps().stream()
+            .sorted(
+                Comparator.comparing((Overlap it) -> it.cause(hasQuorum()))
+                    .thenComparing(it -> it.from))
+            .toList();
+    this.unlisted = ledger.unlisted();
+    this.notes = findings.notes();
     this.complaints = findings.complaints();
     this.warnings = findings.warnings();
+  }
+
+  private String repeat() {
+    return AppFindings.withoutPasswords(plan.repeat());
+  }
+
+  private boolean hasQuorum() {
+    return plan.nodes().layout().hasQuorum();
   }
 
   public boolean isPass() {
@@ -68,8 +89,12 @@ public final class AppVerdict {
       text.add(faults().text());
     }
     nameTables(TEXT_ROWS_MAX).values().forEach(table -> text.add(table.text()));
+    notes.forEach(it -> text.add("note: " + it));
     warnings.forEach(it -> text.add("warning: " + it));
     complaints.forEach(text::add);
+    if (!isPass()) {
+      text.add("repeat it with: " + repeat());
+    }
     return text.add((isPass() ? "pass: " : "FAIL: ") + counts()).toString();
   }
 
@@ -79,12 +104,15 @@ public final class AppVerdict {
         .put("ok", isPass())
         .put("seed", plan.seed())
         .put("nodes", plan.nodes().names().size())
-        .put("quorum", plan.nodes().layout().hasQuorum())
+        .put("quorum", hasQuorum())
         .put("names", names)
         .put("faults", rounds.stream().map(AppVerdict::json).toList())
         .put("lost", lost.stream().map(this::lostJson).toList())
         .put("keep", gaps.stream().map(AppVerdict::json).toList())
         .put("contested", contests.stream().map(AppVerdict::json).toList())
+        .put("overlaps", overlaps.stream().map(it -> it.json(hasQuorum())).toList())
+        .put("notes", notes)
+        .put("repeat", repeat())
         .put("warnings", warnings)
         .put("complaints", complaints)
         .toString();
@@ -102,7 +130,8 @@ public final class AppVerdict {
   private static JsonLine json(AppTimeline.Gap gap) {
     return new JsonLine()
         .put("name", gap.name())
-        .put("longestWithoutOwnerMs", gap.span().length().toMillis());
+        .put("longestWithoutOwnerMs", gap.span().length().toMillis())
+        .put("failovers", gap.failovers());
   }
 
   private static JsonLine json(Owner loser) {
@@ -130,11 +159,12 @@ public final class AppVerdict {
     var page = new Page();
     addFindings(page, "Violations", complaints);
     addFindings(page, "Warnings", warnings);
+    addFindings(page, "Not exercised", notes);
     page.section("Counts").paragraph(counts()).table(faults());
     page.section("Timeline")
         .chart(
-            "Owners of lost and contested names",
-            "At most %d names, those of --keep first. A killed or paused node counts as no owner."
+            "Where the code of each owner ran",
+            "At most %d names, locks and elections that were lost or contested, those of --keep first. A killed or paused node counts as no owner."
                 .formatted(AppTimeline.LANES_MAX),
             timeline.lanes(contests.stream().map(Owner::name).collect(Collectors.toSet())));
     page.chart("Events by node", "", timeline.chart());
@@ -168,6 +198,7 @@ public final class AppVerdict {
   private String counts() {
     return "%d of %d faults with --seed %d; names: %d, lost: %d"
             .formatted(rounds.size(), plan.faults().size(), plan.seed(), names, lost.size())
+        + (overlaps.isEmpty() ? "" : ", overlaps: " + (overlaps.size() + unlisted))
         + (warnings.isEmpty() ? "" : ", warnings: " + warnings.size());
   }
 
@@ -202,9 +233,12 @@ public final class AppVerdict {
             Lists.transform(contests, this::cells),
             max));
     tables.put(
+        "Two owners at once",
+        table(Overlap.HEADER, Lists.transform(overlaps, it -> it.cells(hasQuorum())), max));
+    tables.put(
         "Names of --keep",
         table(
-            List.of("name of --keep", "longest without an owner", "from"),
+            List.of("name of --keep", "longest without an owner", "from", "failovers"),
             Lists.transform(gaps, this::cells),
             max));
     return Maps.filterValues(tables, it -> !it.rows().isEmpty());
@@ -231,7 +265,10 @@ public final class AppVerdict {
   private List<String> cells(AppTimeline.Gap gap) {
     long millis = gap.span().length().toMillis();
     return List.of(
-        gap.name(), millis + " ms", millis == 0 ? "-" : AppClock.text(gap.span().from()));
+        gap.name(),
+        millis + " ms",
+        millis == 0 ? "-" : AppClock.text(gap.span().from()),
+        "" + gap.failovers());
   }
 
   private static ReportTable table(List<String> header, List<List<String>> all, int max) {

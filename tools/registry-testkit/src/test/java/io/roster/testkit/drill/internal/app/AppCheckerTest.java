@@ -184,13 +184,21 @@ class AppCheckerTest {
             7,
             List.of(),
             new AppPlan.Demands(List.of(), "", false),
-            new AppPlan.Times(now, now, now));
+            new AppPlan.Times(now, now, now, now),
+            "roster drill app");
 
     var findings = new AppFindings();
     checker.problems().forEach(findings::fail);
     var kill = new AppFault(AppFault.Kind.KILL, List.of("a"));
     var rounds = List.of(new AppVerdict.Round(kill, OptionalLong.empty(), 0, 0));
-    var verdict = new AppVerdict(plan, rounds, checker, new AppTimeline(List.of()), findings);
+    var verdict =
+        new AppVerdict(
+            plan,
+            rounds,
+            checker,
+            new AppTimeline(List.of()),
+            new CodeJudge(new AppTimeline(List.of()), new AppFindings(), true).ledger,
+            findings);
 
     assertThat(verdict.toJson()).contains("\"reason\":\"its node was killed\"");
     assertThat(verdict.summary()).contains("| room/<blink>", "and 981 more", "FAIL", "--seed 7");

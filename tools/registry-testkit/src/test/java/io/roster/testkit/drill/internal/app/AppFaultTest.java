@@ -22,14 +22,14 @@ class AppFaultTest {
   @ValueSource(ints = {2, 3, 4, 5, 6})
   void every_kind_meets_every_node_and_no_fault_strikes_a_majority(int size) {
     for (int seed = 0; seed < 20; seed++) {
-      var faults = AppFault.schedule(KINDS, NODES.subList(0, size), 3 * size, seed);
+      var faults = AppFault.schedule(KINDS, NODES.subList(0, size), KINDS.size() * size, seed);
 
       assertThat(faults).allMatch(it -> it.nodes().size() <= size / 2);
       assertThat(
               faults.stream()
                   .flatMap(it -> it.nodes().stream().map(node -> it.kind() + node))
                   .distinct())
-          .hasSize(3 * size);
+          .hasSize(KINDS.size() * size);
     }
   }
 }

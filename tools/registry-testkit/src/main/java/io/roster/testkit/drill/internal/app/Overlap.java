@@ -1,0 +1,107 @@
+package io.roster.testkit.drill.internal.app;
+
+import io.roster.core.internal.holder.HolderKind;
+import io.roster.testkit.report.JsonLine;
+import java.time.Duration;
+import java.util.List;
+
+/** A time in which the code of two holders ran for one name. Not thread-safe. */
+final class Overlap {
+  static final List<String> HEADER =
+      List.of("two owners of", "from", "for", "stale (token)", "other (token)", "why");
+
+  enum Cause {
+    ZOMBIE("zombie", "FAULT: the stale one did not stop"),
+    PAUSE("pause", "allowed: the moment after a pause"),
+    NO_QUORUM("no-quorum", "allowed: both sides without a quorum"),
+    ENDING("ending", "allowed: the stale one was stopping"),
+    UNAWARE("unaware", "the stale one had not been told");
+
+    final String key;
+    final String text;
+
+    Cause(String key, String text) {
+      this.key = key;
+      this.text = text;
+    }
+  }
+
+  record Side(HolderRun run, long token) {
+    String text() {
+      return run.jvm.place() + " (" + token + ")";
+    }
+
+    JsonLine json() {
+      return new JsonLine().put("node", run.jvm.place()).put("code", run.code).put("token", token);
+    }
+  }
+
+  final String name;
+  final Duration from;
+  final boolean followsPause;
+  Duration until;
+
+  /** The earlier holder, until the later one turns out to be the loser. */
+  Side stale;
+
+  Side other;
+
+  Overlap(String name, Side stale, Side other, Duration from, boolean followsPause) {
+    this.name = name;
+    this.stale = stale;
+    this.other = other;
+    this.from = from;
+    this.followsPause = followsPause;
+    until = from;
+  }
+
+  boolean has(HolderRun run) {
+    return stale.run.equals(run) || other.run.equals(run);
+  }
+
+  /** {@code run} has lost its right or has ended. The first to do so is the stale one. */
+  void yields(HolderRun run) {
+    if (other.run.equals(run) && stale.run.lostAt == null) {
+      Side winner = stale;
+      stale = other;
+      other = winner;
+    }
+  }
+
+  Duration length() {
+    return until.minus(from);
+  }
+
+  Cause cause(boolean hasQuorum) {
+    if (stale.run.isFault(until) || (stale.run.lostAt == null && other.run.isFault(until))) {
+      return Cause.ZOMBIE;
+    } else if (followsPause) {
+      return Cause.PAUSE;
+    } else if (!hasQuorum) {
+      return Cause.NO_QUORUM;
+    }
+    return stale.run.lostAt == null ? Cause.UNAWARE : Cause.ENDING;
+  }
+
+  List<String> cells(boolean hasQuorum) {
+    return List.of(
+        name,
+        AppClock.text(from),
+        length().toMillis() + " ms",
+        stale.text(),
+        other.text(),
+        cause(hasQuorum).text);
+  }
+
+  JsonLine json(boolean hasQuorum) {
+    HolderKind kind = stale.run.kind;
+    return new JsonLine()
+        .put("name", name)
+        .put("kind", kind.label())
+        .put("from", AppClock.text(from))
+        .put("ms", length().toMillis())
+        .put("cause", cause(hasQuorum).key)
+        .put("stale", stale.json().put("stack", stale.run.stack.lines().toList()))
+        .put("other", other.json());
+  }
+}

@@ -1,0 +1,188 @@
+package io.roster.testkit.drill.internal.app;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeRangeSet;
+import io.roster.core.internal.holder.HolderKind;
+import io.roster.testkit.drill.internal.app.AppJournals.Jvm;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Finds an owner's work that goes on after the owner has ended, such as a task that a leader has
+ * scheduled and never cancelled. It does no I/O and reads no clock. Not thread-safe.
+ *
+ * <p>No thread tells whose work such a task is. So it is inferred from when each stack writes to a
+ * file or socket. A stack does the work of a <i>role</i>, such as the leaders of one class, if it
+ * has begun to write in each JVM only while that had the role, and has waited for that in the
+ * successor's. It is stale if it writes on in one JVM after a loss, while it writes in the
+ * successor's too.
+ */
+final class StaleWrites {
+  /** Further writes are ignored. A JVM reports each stack four times a second at most. */
+  static final int WRITES_MAX = 2_000_000;
+
+  /** A write so soon after the owner's end may be its last one, or its cleaning up. */
+  static final Duration MARGIN = Duration.ofSeconds(2);
+
+  /** The successor's JVM must have been watched for so long without such a write. */
+  static final Duration SILENCE_MIN = Duration.ofSeconds(3);
+
+  /** The clock of the Flight Recorder differs a little from that of the journal. */
+  private static final Duration CLOCK_ERROR = Duration.ofMillis(250);
+
+  private static final int ROLES_MAX = 100;
+
+  /** The holders with the same kind and class. Any of them may be the one that writes. */
+  private record Role(HolderKind kind, String type) {
+    static Role of(HolderRun run) {
+      String code = run.code;
+      return new Role(
+          run.kind,
+          switch (run.kind) {
+            case LEADER -> code;
+            case LOCK, LEASE_LOCK -> code.replaceFirst("(\\$.*|\\.[^.]*\\(.*)", "");
+            case PROCESS -> code.replaceFirst("^(lambda|class) in ", "").replaceFirst(" .*", "");
+          });
+    }
+
+    /** The timers of a library also begin with their first use, and rightly go on. */
+    boolean isNear(String stack) {
+      return stack.lines().map(it -> it.replaceFirst("\\.[^.]*$", "")).anyMatch(this::isNearClass);
+    }
+
+    /** Only the simple name of a process's class is known. */
+    private boolean isNearClass(String other) {
+      return kind == HolderKind.PROCESS
+          ? Splitter.onPattern("[.$]").splitToList(other).contains(type)
+          : root(other).equals(root(type));
+    }
+
+    /** Such as {@code com.example}. */
+    private static List<String> root(String className) {
+      List<String> parts = Splitter.on('.').splitToList(className);
+      return parts.subList(0, Math.min(2, parts.size() - 1));
+    }
+  }
+
+  /** When one JVM had a role, and the ends of its runs, with their holders. */
+  private static final class Tenures {
+    final RangeSet<Duration> held = TreeRangeSet.create();
+    final NavigableSet<Duration> losses = new TreeSet<>();
+    final Map<Duration, String> subjects = new HashMap<>();
+
+    boolean had(Duration at, Duration margin) {
+      return held.intersects(Range.closed(at.minus(margin), at.plus(CLOCK_ERROR)));
+    }
+  }
+
+  private record Place(Jvm jvm, long id) {}
+
+  private final Table<Role, Jvm, Tenures> tenures = HashBasedTable.create();
+  private final Map<Jvm, Duration> watchedSince = new HashMap<>();
+  private final Map<Place, String> stacks = new HashMap<>();
+  private final Map<String, Map<Jvm, NavigableSet<Duration>>> writes = new LinkedHashMap<>();
+  private int count;
+
+  void watches(Jvm jvm, Duration at) {
+    watchedSince.putIfAbsent(jvm, at);
+  }
+
+  /** {@code stack} is empty if the place has written before. */
+  void wrote(Jvm jvm, long id, String stack, Duration at) {
+    if (!stack.isEmpty()) {
+      stacks.put(new Place(jvm, id), stack);
+    }
+    String known = stacks.get(new Place(jvm, id));
+    if (known != null && count < WRITES_MAX) {
+      count++;
+      writes
+          .computeIfAbsent(known, _ -> new LinkedHashMap<>())
+          .computeIfAbsent(jvm, _ -> new TreeSet<>())
+          .add(at);
+    }
+  }
+
+  void ran(HolderRun run, Duration until) {
+    Role role = Role.of(run);
+    if (run.code.isEmpty()
+        || (!tenures.containsRow(role) && tenures.rowMap().size() == ROLES_MAX)) {
+      return;
+    }
+    Tenures own = tenures.row(role).computeIfAbsent(run.jvm, _ -> new Tenures());
+    own.held.add(Range.closed(run.since, until.plus(CLOCK_ERROR)));
+    // Code may well take a lock only to choose a job, and then do that without it.
+    boolean mustStop =
+        run.wasStruck || run.kind == HolderKind.LEADER || run.kind == HolderKind.PROCESS;
+    if (mustStop && !run.tokens.isEmpty() && own.losses.size() < RunLedger.OVERLAPS_MAX) {
+      own.losses.add(until);
+      own.subjects.put(until, run.subject());
+    }
+  }
+
+  /** One warning for each stale stack, which follows its first line. */
+  List<String> warnings() {
+    var found = new ArrayList<String>();
+    writes.forEach(
+        (stack, byJvm) ->
+            tenures.rowMap().entrySet().stream()
+                .filter(it -> it.getKey().isNear(stack) && isWorkOf(it.getValue(), byJvm))
+                .flatMap(it -> findStale(it.getValue(), byJvm).stream())
+                .findFirst()
+                .ifPresent(text -> found.add(text + "\n" + stack.indent(2).stripTrailing())));
+    return found;
+  }
+
+  private static boolean isWorkOf(Map<Jvm, Tenures> role, Map<Jvm, NavigableSet<Duration>> byJvm) {
+    return byJvm.entrySet().stream()
+        .allMatch(
+            it -> {
+              Tenures own = role.get(it.getKey());
+              return own != null && own.had(it.getValue().first(), Duration.ZERO);
+            });
+  }
+
+  private Optional<String> findStale(
+      Map<Jvm, Tenures> role, Map<Jvm, NavigableSet<Duration>> byJvm) {
+    for (var former : byJvm.entrySet()) {
+      Tenures own = role.getOrDefault(former.getKey(), new Tenures());
+      var stale = new TreeSet<>(former.getValue());
+      stale.removeIf(at -> own.had(at, MARGIN) || own.losses.floor(at) == null);
+      for (var next : byJvm.entrySet()) {
+        if (stale.size() >= 2
+            && !next.getKey().equals(former.getKey())
+            && hasWaited(next.getKey(), next.getValue().first(), former.getValue().first())
+            && !next.getValue().subSet(stale.first().minus(MARGIN), stale.last()).isEmpty()) {
+          Duration loss = Optional.ofNullable(own.losses.floor(stale.first())).orElseThrow();
+          return Optional.of(
+              ("work outlived its owner: %s ended at %s, but this code went on writing there until %s,"
+                      + " and also wrote for the successor on %s."
+                      + " Before an owner returns, it must stop the tasks and threads that it has started, and reset its flags")
+                  .formatted(
+                      own.subjects.get(loss),
+                      AppClock.text(loss),
+                      AppClock.text(stale.last()),
+                      next.getKey().place()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Work that all nodes do from their start on is no owner's, whoever had a role just then. */
+  private boolean hasWaited(Jvm jvm, Duration first, Duration firstElsewhere) {
+    Duration since = watchedSince.getOrDefault(jvm, first);
+    return first.minus(since).compareTo(SILENCE_MIN) >= 0
+        && first.minus(firstElsewhere).compareTo(SILENCE_MIN) >= 0;
+  }
+}
