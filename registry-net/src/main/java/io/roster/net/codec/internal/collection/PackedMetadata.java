@@ -75,6 +75,15 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
     return new PackedMetadata(texts.toString(), sorted.size());
   }
 
+  /** The map that had these {@link #texts}. */
+  public static Map<String, String> ofTexts(String texts) {
+    int size = 0;
+    for (int at = 0; at < texts.length(); at = end(texts, end(texts, at))) {
+      size++;
+    }
+    return new PackedMetadata(texts, size);
+  }
+
   /** Whether {@link #copyOf} leaves out no key for its hash code. */
   public static boolean keepsAllKeys(Map<String, String> metadata) {
     return metadata.size() <= Collisions.SAME_MAX
@@ -102,8 +111,12 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
   }
 
   private int end(int at) {
+    return end(texts, at);
+  }
+
+  private static int end(String texts, int at) {
     int first = texts.charAt(at);
-    return start(at) + (first < LONG ? first : (first - LONG) * LONG + texts.charAt(at + 1));
+    return first < LONG ? at + 1 + first : at + 2 + (first - LONG) * LONG + texts.charAt(at + 1);
   }
 
   private String textAt(int at) {

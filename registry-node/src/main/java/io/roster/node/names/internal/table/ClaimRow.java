@@ -70,6 +70,10 @@ public sealed interface ClaimRow {
     boolean isPlain() {
       return replaces.isEmpty() && metadata.isEmpty();
     }
+
+    Rest withMetadata(Map<String, String> other) {
+      return new Rest(node, replaces, other);
+    }
   }
 
   /**

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * A hash table of a fixed size for a {@link RowMap}. One thread writes, and any thread reads.
  *
  * <p>A slot has a hash and the position of a record. A record has the fields of a packed row, the
- * name in Latin-1, and the number of an object: the rest of the row, or the whole row if it is not
- * packed. Records are only appended, and complete before a slot refers to them. A full segment is
- * replaced by a {@linkplain #rebuilt copy}, and its readers can go on.
+ * name in Latin-1, a {@link RowTail}, and the number of an object: the rest of the row, or the
+ * whole row if it is not packed. Records are only appended, and complete before a slot refers to
+ * them. A full segment is replaced by a {@linkplain #rebuilt copy}, and its readers can go on.
  */
 final class RowSegment {
 
@@ -42,10 +42,7 @@ final class RowSegment {
   private static final int LENGTH = 29;
   private static final int NAME = 30;
 
-  /** The number and the token follow the name, unless they are the epoch and zero. */
-  private static final int TAIL_BYTES = 16;
-
-  private static final int RECORD_BYTES_MAX = NAME + ProcessName.BYTES_MAX + TAIL_BYTES;
+  private static final int RECORD_BYTES_MAX = NAME + ProcessName.BYTES_MAX + RowTail.BYTES_MAX;
 
   /** G1 gives a large array whole regions, which can double its size. */
   private static final int PAGE_BITS = 15;
@@ -162,21 +159,29 @@ final class RowSegment {
       }
       Object object = OBJECT_AT.getAcquire(objects, objectOf(at));
       if (object instanceof ClaimRow.Rest rest) {
-        int tail = NAME + length(at);
-        boolean hasTail = size(at) > tail;
-        return new ClaimRow.Packed(
-            name == null ? new String(page(at), offset(at) + NAME, length(at), ISO_8859_1) : name,
-            rest,
-            field(at, SERIAL),
-            field(at, EPOCH),
-            field(at, SINCE),
-            field(at, hasTail ? tail : EPOCH),
-            hasTail ? field(at, tail + Long.BYTES) : 0);
+        return packedAt(at, rest, name);
       }
       if (object != null) { // otherwise the slot has just changed
         return (ClaimRow) object;
       }
     }
+  }
+
+  private ClaimRow.Packed packedAt(int at, ClaimRow.Rest rest, @Nullable String name) {
+    byte[] page = page(at);
+    int from = offset(at) + NAME;
+    long epoch = field(at, EPOCH);
+    var head =
+        new ClaimRow.Packed(
+            name == null ? new String(page, from, length(at), ISO_8859_1) : name,
+            rest,
+            field(at, SERIAL),
+            epoch,
+            field(at, SINCE),
+            epoch,
+            0);
+    int tailBytes = page[offset(at) + TAIL_LENGTH];
+    return tailBytes == 0 ? head : RowTail.decode(head, page, from + length(at), tailBytes);
   }
 
   private byte[] page(int at) {
@@ -217,10 +222,9 @@ final class RowSegment {
   /** Replaces the row at {@code position}, or adds one if that is negative. Needs room. */
   void put(int position, int hash, ClaimRow row) {
     String name = row.name();
-    boolean hasTail =
-        row instanceof ClaimRow.Packed it && (it.number() != it.epoch() || it.token() != 0);
-    int tail = NAME + name.length();
-    int at = allocate(hasTail ? tail + TAIL_BYTES : tail);
+    String text = row instanceof ClaimRow.Packed it ? RowTail.textOf(it.rest().metadata()) : "";
+    byte[] tail = row instanceof ClaimRow.Packed it ? RowTail.encode(it, text) : RowTail.NONE;
+    int at = allocate(NAME + name.length() + tail.length);
     byte[] page = page(at);
     int start = offset(at);
     page[start + LENGTH] = (byte) name.length();
@@ -231,12 +235,9 @@ final class RowSegment {
       LONG.set(page, start + EPOCH, packed.epoch());
       LONG.set(page, start + SINCE, packed.since());
       LONG.set(page, start + SERIAL, packed.serial());
-      if (hasTail) {
-        page[start + TAIL_LENGTH] = TAIL_BYTES;
-        LONG.set(page, start + tail, packed.number());
-        LONG.set(page, start + tail + Long.BYTES, packed.token());
-      }
-      setObject(at, packed.rest());
+      page[start + TAIL_LENGTH] = (byte) tail.length;
+      System.arraycopy(tail, 0, page, start + NAME + name.length(), tail.length);
+      setObject(at, text.isEmpty() ? packed.rest() : packed.rest().withMetadata(Map.of()));
     } else {
       setObject(at, row);
     }

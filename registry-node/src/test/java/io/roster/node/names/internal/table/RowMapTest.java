@@ -112,15 +112,37 @@ class RowMapTest {
   }
 
   @Test
-  void the_longest_rows_keep_their_numbers_and_tokens_across_pages() {
-    var rest = new ClaimRow.Rest(SampleClaims.node("a"), Optional.empty(), Map.of());
+  void the_longest_rows_keep_their_numbers_tokens_and_metadata_across_pages() {
+    var metadata =
+        Claim.checkedMetadata(new ProcessName("n"), Map.of("a", "x".repeat(58), "b", ""));
+    var rest = new ClaimRow.Rest(SampleClaims.node("a"), Optional.empty(), metadata);
     var all = new ArrayList<ClaimRow>();
     for (int i = 1_000; i < 5_000; i++) {
-      all.add(new ClaimRow.Packed(i + "x".repeat(251), rest, 7, i, 8, i + i % 2, i % 3));
+      all.add(new ClaimRow.Packed(i + "x".repeat(251), rest, 7, i, 8, i + i % 2, i * (i % 3L)));
     }
     all.forEach(rows::put);
 
     assertThat(byName(rows)).isEqualTo(byName(all));
+  }
+
+  @Test
+  void short_metadata_in_latin_1_needs_no_object_and_all_metadata_returns_unchanged() {
+    for (String value : List.of("", "zoë", "x".repeat(61), "x".repeat(62), "имя")) {
+      var metadata = Claim.checkedMetadata(new ProcessName("n"), Map.of("k", value));
+      var rest = new ClaimRow.Rest(SampleClaims.node("a"), Optional.empty(), metadata);
+      var row = new ClaimRow.Packed("n", rest, 7, 8, 9, 10, 11);
+
+      rows.put(row);
+
+      var found = (ClaimRow.Packed) requireNonNull(rows.row("n"));
+      assertThat(found).isEqualTo(row);
+      assertThat(found.rest().metadata()).hasSize(1).containsEntry("k", value);
+      if (value.length() == 62 || value.equals("имя")) {
+        assertThat(found.rest().metadata()).isSameAs(metadata);
+      } else {
+        assertThat(found.rest().metadata()).isNotSameAs(metadata);
+      }
+    }
   }
 
   /** Fails if a name is repeated. */
