@@ -6,6 +6,7 @@ import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
+import io.roster.net.internal.entry.ClientRebalancer;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.membership.internal.udp.GossipMembership;
@@ -39,6 +40,7 @@ import io.roster.node.internal.NameLoss;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
+import io.roster.node.internal.RebalancingNode;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.arbiter.Arbiter;
 import io.roster.node.log.internal.file.DiskFolder;
@@ -146,6 +148,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     admin.start(modules.messageClasses());
     NodeReadiness checks = admin.checks();
     http.ifPresent(port -> port.serveWhen(checks::servesNames, checks::hasBeenReady));
+    ClientRebalancer.start(
+        clients,
+        transport,
+        new RebalancingNode(services, links, () -> admin.view().readiness().ready()));
     var node = RosterNode.withPorts(options, parts, admin, stops);
     if (mayVote) {
       Thread.startVirtualThread(() -> endStart(node, handover));

@@ -16,6 +16,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -51,6 +52,9 @@ final class ClientBeans {
       installed.forEach(builder::module);
       builder.module(new TelemetryModule(beans));
       settings.parse(MESSAGE_MAX, ClientBeans::bytes).ifPresent(builder::messageBytesMax);
+      if (!settings.get(RosterSettings.REBALANCING, Bindable.of(Boolean.class)).orElse(true)) {
+        builder.withoutRebalancing();
+      }
       return builder.open();
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new RosterStartupException(e);

@@ -28,6 +28,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 record RosterSettings(Environment environment) {
 
   static final String ADDRESSES = "roster.client.addresses";
+  static final String REBALANCING = "roster.client.rebalancing";
   static final String ENABLED = "roster.enabled";
   static final String PORT = "roster.port";
   static final String READY_WITHIN = "roster.ready-within";
@@ -45,6 +46,7 @@ record RosterSettings(Environment environment) {
       Set.of(
           ENABLED,
           ADDRESSES,
+          REBALANCING,
           PORT,
           READY_WITHIN,
           USE_DATA_SOURCE,

@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
@@ -46,6 +47,8 @@ import org.slf4j.Logger;
  * not replied, so that no later message overtakes an earlier one. It {@linkplain #departure moves
  * on} from a node that cannot serve it in the same way, but only once it has the next connection.
  *
+ * <p>A node with too many clients offers another one, which starts a {@link PlannedMove}.
+ *
  * <p>All mutable state is guarded by the lock.
  *
  * <p>Waiting for all replies before reconnecting would let one slow call delay all others. The hold
@@ -88,6 +91,11 @@ final class ClientConnection implements AutoCloseable {
 
   /** The dialer has one thread for all connections. Null until the first has opened. */
   private volatile @Nullable Thread ioThread;
+
+  private @Nullable PlannedMove move;
+
+  /** The connection that the move has opened. */
+  private @Nullable Dial next;
 
   private boolean closed;
   private boolean hasJustMoved;
@@ -191,6 +199,7 @@ final class ClientConnection implements AutoCloseable {
     if (from == null || from != current || hasJustMoved || open.size() >= OPEN_MAX) {
       return;
     }
+    giveUpMove();
     hasJustMoved = true;
     after(MOVE_GAP, () -> hasJustMoved = false);
     search.addresses.onLeft(from.address);
@@ -245,13 +254,18 @@ final class ClientConnection implements AutoCloseable {
   }
 
   private void send(Pending pending) {
+    if (pending.operation instanceof Operation.Listen) {
+      giveUpMove(); // its connection has the former topics
+    }
     Dial to = current;
-    if (to == null || isHeld(pending)) {
+    long leftNanos = pending.deadlineNanos - System.nanoTime();
+    if (to == null
+        || isHeld(pending)
+        || (move != null && move.holds(pending.operation, Duration.ofNanos(leftNanos)))) {
       postpone(pending);
       return;
     }
-    long millis =
-        Math.max(1, TimeUnit.NANOSECONDS.toMillis(pending.deadlineNanos - System.nanoTime()));
+    long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos));
     var request = new Request(pending.id, pending.operation, millis, pending.traceparent);
     switch (to.connection().send(ClientWire.encode(request))) {
       case Sent.Queued() -> to.sent.put(pending.id, pending);
@@ -312,7 +326,9 @@ final class ClientConnection implements AutoCloseable {
       return;
     }
     complete(pending, result);
-    if (dial != current) {
+    if (move != null && dial == current) {
+      move.onFinished(id, pending.future.isAnswered);
+    } else if (dial != current) {
       var recipient = pending.recipient();
       if (dial.sent.isEmpty()) {
         disconnect(dial, "the node is leaving");
@@ -359,6 +375,11 @@ final class ClientConnection implements AutoCloseable {
     }
     refusal = null;
     dial.connection = opened;
+    if (move != null) {
+      next = dial;
+      move.onOpen(opened, topics.all());
+      return;
+    }
     open.add(dial);
     current = dial;
     topics.onConnected();
@@ -371,7 +392,14 @@ final class ClientConnection implements AutoCloseable {
   }
 
   private void receive(Dial from, Response response) {
-    if (from == current && response.result() instanceof Result.Members(var addresses)) {
+    if (move != null && from == current && move.takesFromOld(response)) {
+      return;
+    }
+    if (move != null && from == next) {
+      move.onResponseOfNext(response);
+    } else if (from == current && response.result() instanceof Result.Offer offer) {
+      onOffer(from, offer);
+    } else if (from == current && response.result() instanceof Result.Members(var addresses)) {
       search.addresses.onAnnounced(addresses);
     } else if (from == current && response.result() instanceof Result.Leaving) {
       onLeaving(from);
@@ -386,7 +414,25 @@ final class ClientConnection implements AutoCloseable {
     }
   }
 
+  private void onOffer(Dial from, Result.Offer offer) {
+    if (move == null
+        && open.size() == 1
+        && search.isIdle()
+        && search.addresses.mayMoveTo(offer.address())) {
+      move = new PlannedMove(new Move(from), from.connection(), offer.node());
+      search.findOnly(offer.address());
+    }
+  }
+
+  private void giveUpMove() {
+    if (move != null) {
+      move.giveUp();
+    }
+  }
+
   private void onLeaving(Dial from) {
+    from.isEnding = true;
+    giveUpMove();
     search.addresses.onSentAway();
     retire(from);
     if (from == current) {
@@ -415,6 +461,10 @@ final class ClientConnection implements AutoCloseable {
   }
 
   private void disconnect(Dial from, String reason) {
+    if (from == current || from == next) {
+      from.isEnding = true;
+      giveUpMove();
+    }
     if (!open.remove(from)) {
       return;
     }
@@ -446,6 +496,68 @@ final class ClientConnection implements AutoCloseable {
           failUnsent("the client is closed");
           List.copyOf(open).forEach(dial -> disconnect(dial, "the client was closed"));
         });
+  }
+
+  private final class Move implements PlannedMove.Owner {
+    private final Dial old;
+
+    Move(Dial old) {
+      this.old = old;
+    }
+
+    @Override
+    public long nextId() {
+      return nextId++;
+    }
+
+    @Override
+    public Set<Long> unanswered(PlannedMove.Kind kind) {
+      return idsOf(old.sent, kind);
+    }
+
+    private static Set<Long> idsOf(Map<Long, Pending> requests, PlannedMove.Kind kind) {
+      return Set.copyOf(
+          Maps.filterValues(requests, it -> PlannedMove.Kind.of(it.operation) == kind).keySet());
+    }
+
+    @Override
+    public Timers.Scheduled after(Duration delay, Runnable action) {
+      return ClientConnection.this.after(delay, action);
+    }
+
+    @Override
+    public void stay(List<Response> fromOld) {
+      move = null;
+      next = null;
+      search.stop();
+      fromOld.forEach(response -> receive(old, response));
+      if (!old.isEnding) {
+        sendUnsent();
+      }
+    }
+
+    @Override
+    public void move(List<Result.Published> fromOld, Result.Synced cut, List<Response> fromNext) {
+      Dial to = Objects.requireNonNull(next, "invariant: the move has a connection");
+      move = null;
+      next = null;
+      fromOld.forEach(topics::onPublished);
+      topics.onMoved(cut);
+      endPolls(old.sent);
+      endPolls(unsent);
+      open.add(to);
+      current = to;
+      retire(old);
+      fromNext.forEach(response -> receive(to, response));
+      sendUnsent();
+      LOG.debug("{}: moved to {}, which has fewer clients", label, to.connection().node());
+    }
+
+    private void endPolls(Map<Long, Pending> requests) {
+      for (long id : idsOf(requests, PlannedMove.Kind.POLL)) {
+        complete(Objects.requireNonNull(requests.remove(id)), new Result.Leaving());
+      }
+    }
   }
 
   private final class Dials implements NodeSearch.Owner {
@@ -483,6 +595,9 @@ final class ClientConnection implements AutoCloseable {
     private final Map<Recipient, Integer> held = new HashMap<>();
 
     private @Nullable NodeConnection connection;
+
+    /** The requests that a move has held then wait for the next connection. */
+    private boolean isEnding;
 
     Dial(NodeSearch.Attempt attempt) {
       this.attempt = attempt;

@@ -114,6 +114,16 @@ final class ClientTopics {
     List.copyOf(topics).forEach(this::update);
   }
 
+  List<String> all() {
+    return List.copyOf(topics);
+  }
+
+  /** Called with the lock. The next connection has the topics, and continues after {@code cut}. */
+  void onMoved(Result.Synced cut) {
+    cut.published().forEach((origin, serial) -> highest.merge(origin, serial, Math::max));
+    highestBefore = Map.copyOf(highest);
+  }
+
   private void update(String topic) {
     boolean isWanted = topics.contains(topic);
     var unused =

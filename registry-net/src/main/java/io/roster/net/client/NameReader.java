@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import com.google.common.collect.Sets;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryRequest;
@@ -51,6 +52,30 @@ final class NameReader implements AutoCloseable {
     RegistryCalls.retry(
         Changes.class, "list the names with the prefix \"" + prefix + "\"", this::readSnapshot);
     return entries();
+  }
+
+  /** Like {@link #snapshot}, but with a single attempt. */
+  List<NameEntry> snapshotAtOnce() {
+    RegistryReply reply = readSnapshot();
+    if (!(reply instanceof Changes)) {
+      throw RegistryCalls.failure("continue a watch", reply);
+    }
+    return entries();
+  }
+
+  /** Whether its watch has ended only because of a planned move. */
+  boolean hasMoved() {
+    WatchInbox open = inbox.get();
+    return open != null && open.hasMoved();
+  }
+
+  /** A copy of the names that it has reported and not taken back. */
+  Map<String, NameEntry> reported() {
+    var all = new HashMap<String, NameEntry>();
+    for (String name : Sets.union(shared.keySet(), own.keySet())) {
+      Optional.ofNullable(known(name)).ifPresent(entry -> all.put(name, entryOf(entry)));
+    }
+    return all;
   }
 
   /** The snapshot that this reader has just read. */

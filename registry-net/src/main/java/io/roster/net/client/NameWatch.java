@@ -7,8 +7,11 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.wire.RegistryRequest.AfterSnapshot;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /** Follows the global names with a prefix until it or its client is closed. Thread-safe. */
@@ -75,8 +78,9 @@ public final class NameWatch implements AutoCloseable {
       firstSnapshot.run();
       while (!isClosed) {
         if (!reader.readChanges(
-            entry -> deliver(listener::onRegistered, entry),
-            name -> deliver(listener::onUnregistered, name))) {
+                entry -> deliver(listener::onRegistered, entry),
+                name -> deliver(listener::onUnregistered, name))
+            && !continueAfterMove()) {
           deliver(Listener::onOutdated, listener);
           restart();
         }
@@ -84,10 +88,37 @@ public final class NameWatch implements AutoCloseable {
     }
   }
 
+  /**
+   * Reports the next node's snapshot as changes, so that the listener does not notice a planned
+   * move. Returns false if there was none, or if that node has no snapshot.
+   */
+  private boolean continueAfterMove() {
+    if (!reader.hasMoved()) {
+      return false;
+    }
+    Map<String, NameEntry> before = reader.reported();
+    List<NameEntry> now;
+    try {
+      now = calls.restarts.snapshot(reader, () -> ifOpen(reader::snapshotAtOnce));
+    } catch (IllegalStateException | IllegalArgumentException e) {
+      return false;
+    }
+    var changed = new ArrayList<NameEntry>();
+    for (NameEntry entry : now) {
+      if (!entry.equals(before.remove(entry.name()))) {
+        changed.add(entry);
+      }
+    }
+    before.keySet().forEach(name -> deliver(listener::onUnregistered, name));
+    changed.forEach(entry -> deliver(listener::onRegistered, entry));
+    return true;
+  }
+
   private void restart() {
     for (int failures = 0; !isClosed; failures++) {
       try {
-        deliver(listener::onSnapshot, calls.restarts.snapshot(reader, this::snapshotIfOpen));
+        deliver(
+            listener::onSnapshot, calls.restarts.snapshot(reader, () -> ifOpen(reader::snapshot)));
         return;
       } catch (IllegalStateException | IllegalArgumentException e) {
         if (failures == 0 && !isClosed) {
@@ -99,9 +130,9 @@ public final class NameWatch implements AutoCloseable {
     }
   }
 
-  private List<NameEntry> snapshotIfOpen() {
+  private List<NameEntry> ifOpen(Supplier<List<NameEntry>> snapshot) {
     reader.close(); // its former watch on the node must not be shared
-    return isClosed ? List.of() : reader.snapshot();
+    return isClosed ? List.of() : snapshot.get();
   }
 
   private <T> void deliver(Consumer<T> callback, T value) {

@@ -26,6 +26,8 @@ final class NodeAddresses {
   /** Whether to use the addresses that nodes announce. */
   private final boolean discovers;
 
+  private final boolean rebalances;
+
   private volatile List<InetSocketAddress> members = List.of();
 
   /** A node that is cut off stops announcing exactly the nodes that its clients need. */
@@ -44,9 +46,10 @@ final class NodeAddresses {
 
   private long departures;
 
-  NodeAddresses(Collection<InetSocketAddress> seeds, boolean discovers) {
+  NodeAddresses(Collection<InetSocketAddress> seeds, boolean discovers, boolean rebalances) {
     this.seeds = List.copyOf(seeds);
     this.discovers = discovers;
+    this.rebalances = rebalances;
   }
 
   Set<InetSocketAddress> all() {
@@ -68,6 +71,16 @@ final class NodeAddresses {
    */
   void onSentAway() {
     former.stream().filter(address -> !members.contains(address)).forEach(this::onLeft);
+  }
+
+  /**
+   * Whether the client may leave a healthy node for this address. A program that has named a single
+   * address has chosen its node or its load balancer, so it stays until it has to leave.
+   */
+  boolean mayMoveTo(InetSocketAddress address) {
+    return rebalances
+        && (seeds.size() > 1 || departures > 0)
+        && (discovers || seeds.contains(address));
   }
 
   void onLeft(InetSocketAddress address) {

@@ -95,6 +95,17 @@ final class NodeSearch {
     }
   }
 
+  boolean isIdle() {
+    return goal == Goal.NONE;
+  }
+
+  /** Dials only this address. No search may be under way. */
+  void findOnly(InetSocketAddress address) {
+    goal = Goal.OTHER_NODE;
+    untried.add(address);
+    tryNext();
+  }
+
   void stop() {
     goal = Goal.NONE;
     running.clear();

@@ -237,6 +237,7 @@ final class RegistryCalls {
         case Result.Reply reply -> RegistryWire.REPLIES.decode(reply.value());
         case Result.Failure(CallFailure failure) ->
             new Failed(problemOf(failure), RosterClient.problem(result));
+        case Result.Leaving() -> WatchPolls.MOVED;
         default -> new Failed(Problem.FORBIDDEN, RosterClient.problem(result));
       };
     } catch (WireException e) {

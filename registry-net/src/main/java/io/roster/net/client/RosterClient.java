@@ -77,7 +77,9 @@ import java.util.function.Supplier;
  * call to a worker of a type {@linkplain WorkerType#withExactlyOnce that applies it once}.
  *
  * <p>The client also moves to another node when its node cannot serve a lease, a watch or a lookup.
- * Requests that it has sent still get their replies then.
+ * Requests that it has sent still get their replies then. And it {@linkplain
+ * Builder#withoutRebalancing moves} from a node that has too many clients, which loses and reorders
+ * nothing.
  *
  * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
@@ -115,7 +117,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
         new ClientConnection(
             handles,
             listeners,
-            new NodeAddresses(builder.addresses, builder.discovers),
+            new NodeAddresses(builder.addresses, builder.discovers, builder.rebalances),
             HostLookups::ofSystem,
             platform,
             builder.options);
@@ -492,6 +494,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     private final List<RosterModule> modules = new ArrayList<>();
     private Optional<MessageTypes> types = Optional.empty();
     private boolean discovers = true;
+    private boolean rebalances = true;
     private String label = "client";
     private Optional<Supplier<String>> traceparent = Optional.empty();
 
@@ -550,6 +553,15 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
      */
     public Builder withoutDiscovery() {
       discovers = false;
+      return this;
+    }
+
+    /**
+     * Keeps the client on its node while that serves it. By default, a node with more than its
+     * share of the clients passes some to other nodes.
+     */
+    public Builder withoutRebalancing() {
+      rebalances = false;
       return this;
     }
 

@@ -24,6 +24,7 @@ final class WatchInbox {
   private @Nullable Changes first;
   private Map<String, Optional<RegistryReply.Entry>> unread = new LinkedHashMap<>();
   private boolean isOver;
+  private boolean hasMoved;
 
   WatchInbox(long watch) {
     this.watch = watch;
@@ -34,6 +35,7 @@ final class WatchInbox {
     copy.first = first;
     copy.unread.putAll(unread);
     copy.isOver = isOver;
+    copy.hasMoved = hasMoved;
     return copy;
   }
 
@@ -42,6 +44,7 @@ final class WatchInbox {
     Thread reader;
     synchronized (this) {
       if (!(reply instanceof Changes changes) || isOver || unread.size() >= NAMES_MAX) {
+        hasMoved |= !isOver && reply.equals(WatchPolls.MOVED);
         isOver = true;
       } else if (first == null && unread.isEmpty()) {
         first = changes; // a listener that keeps up needs no merging
@@ -54,6 +57,11 @@ final class WatchInbox {
       waiter = null;
     }
     LockSupport.unpark(reader);
+  }
+
+  /** Whether the watch has ended only because of a planned move. */
+  synchronized boolean hasMoved() {
+    return hasMoved;
   }
 
   private void merge(Changes changes) {

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  * it the watches of its session, which then start again.
  */
 final class WatchPolls {
+  /** Ends the poll in a {@link PlannedMove}, after which the next node lags in nothing. */
+  static final RegistryReply MOVED = new RegistryReply.Elsewhere(Optional.empty());
+
   private static final RegistryReply END = new RegistryReply.Done();
 
   private final Function<RegistryRequest, CompletableFuture<RegistryReply>> node;
@@ -116,7 +119,7 @@ final class WatchPolls {
         return true;
       }
     }
-    watches.forEach(watch -> deliver(watch, END));
+    watches.forEach(watch -> deliver(watch, reply.equals(MOVED) ? MOVED : END));
     sessions.remove(session);
     return false;
   }

@@ -9,6 +9,7 @@ import io.roster.core.process.Tracing;
 import io.roster.core.server.CallFailure;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The messages between a client and its entry node. {@code client.proto} describes the fields. */
@@ -27,6 +28,9 @@ public sealed interface ClientMessage {
     record Whereis(ProcessName name) implements Operation {}
 
     record Cancel() implements Operation {}
+
+    /** Waits for what is under way between the node and its peers. */
+    record Sync() implements Operation {}
 
     /** An encoded {@link RegistryRequest}. */
     record Registry(ByteString request) implements Operation {}
@@ -63,6 +67,12 @@ public sealed interface ClientMessage {
     record Members(List<InetSocketAddress> addresses) implements Result {}
 
     record Leaving() implements Result {}
+
+    /** Another node that has fewer clients. */
+    record Offer(NodeId node, InetSocketAddress address) implements Result {}
+
+    /** The connection has got the publications of each node up to its serial. */
+    record Synced(Map<NodeId, Long> published) implements Result {}
 
     /** {@code serial} counts the publications of {@code origin}; zero if that is an older node. */
     record Published(String topic, String type, ByteString value, NodeId origin, long serial)

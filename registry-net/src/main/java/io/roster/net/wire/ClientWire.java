@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Named;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
@@ -21,15 +22,20 @@ import io.roster.proto.client.Delivered;
 import io.roster.proto.client.Failure;
 import io.roster.proto.client.FindWorkers;
 import io.roster.proto.client.FoundWorkers;
+import io.roster.proto.client.LastPublication;
 import io.roster.proto.client.Leaving;
 import io.roster.proto.client.Members;
 import io.roster.proto.client.NameOnNode;
+import io.roster.proto.client.Offer;
 import io.roster.proto.client.Published;
 import io.roster.proto.client.Reply;
+import io.roster.proto.client.Sync;
+import io.roster.proto.client.Synced;
 import io.roster.proto.client.TooLargeForClient;
 import io.roster.proto.client.Whereabouts;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,6 +64,7 @@ public final class ClientWire {
           proto.setWhereis(FALLBACK_NAME).setSubscribe(topic.value());
       case Operation.Listen(var topic, var isOn) ->
           proto.setWhereis(FALLBACK_NAME).setUnsubscribe(topic.value());
+      case Operation.Sync() -> proto.setWhereis(FALLBACK_NAME).setSync(Sync.getDefaultInstance());
       case Operation.Find find -> proto.setWhereis(FALLBACK_NAME).setFind(encode(find));
       case Operation.Registry(var bytes) -> proto.setWhereis(FALLBACK_NAME).setRegistry(bytes);
     }
@@ -105,13 +112,14 @@ public final class ClientWire {
       case Result.Failure(var failure) -> proto.setFailure(encode(failure));
       case Result.Members(var addresses) -> {
         var members = Members.newBuilder();
-        for (InetSocketAddress address : addresses) {
-          members.addAddresses(
-              Address.newBuilder().setHost(host(address)).setPort(address.getPort()));
-        }
+        addresses.forEach(address -> members.addAddresses(encode(address)));
         proto.setMembers(members);
       }
       case Result.Leaving() -> proto.setLeaving(Leaving.getDefaultInstance());
+      case Result.Offer(var node, var address) ->
+          proto.setOffer(
+              Offer.newBuilder().setNode(IdentityWire.toProto(node)).setAddress(encode(address)));
+      case Result.Synced synced -> proto.setSynced(encode(synced));
       case Result.Published published ->
           proto.setPublished(
               Published.newBuilder()
@@ -125,8 +133,23 @@ public final class ClientWire {
     return proto.build().toByteString();
   }
 
-  private static String host(InetSocketAddress address) {
-    return address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
+  private static Address.Builder encode(InetSocketAddress address) {
+    String host =
+        address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
+    return Address.newBuilder().setHost(host).setPort(address.getPort());
+  }
+
+  private static Synced.Builder encode(Result.Synced synced) {
+    var proto = Synced.newBuilder();
+    synced
+        .published()
+        .forEach(
+            (origin, serial) ->
+                proto.addPublications(
+                    LastPublication.newBuilder()
+                        .setOrigin(IdentityWire.toProto(origin))
+                        .setSerial(serial)));
+    return proto;
   }
 
   private static Failure.Builder encode(CallFailure failure) {
@@ -179,6 +202,7 @@ public final class ClientWire {
       case UNSUBSCRIBE ->
           new Operation.Listen(IdentityWire.processName(proto.getUnsubscribe()), false);
       case REGISTRY -> new Operation.Registry(proto.getRegistry());
+      case SYNC -> new Operation.Sync();
       case FIND -> decode(proto.getFind());
       case EXTENSION_NOT_SET -> new Operation.Whereis(IdentityWire.processName(proto.getWhereis()));
     };
@@ -232,6 +256,11 @@ public final class ClientWire {
           case FAILURE -> new Result.Failure(decode(proto.getFailure()));
           case MEMBERS -> decode(proto.getMembers());
           case LEAVING -> new Result.Leaving();
+          case OFFER ->
+              new Result.Offer(
+                  IdentityWire.fromProto(proto.getOffer().getNode()),
+                  decode(proto.getOffer().getAddress()));
+          case SYNCED -> decode(proto.getSynced());
           case PUBLISHED -> decode(proto.getPublished());
           case FOUND -> new Result.Found(List.copyOf(proto.getFound().getIdsList()));
           case KIND_NOT_SET -> throw new WireException("unknown kind of response");
@@ -251,12 +280,24 @@ public final class ClientWire {
   private static Result.Members decode(Members members) throws WireException {
     var addresses = new ArrayList<InetSocketAddress>();
     for (Address address : members.getAddressesList()) {
-      if (address.getPort() <= 0 || address.getPort() > PORT_MAX) {
-        throw new WireException("expected a port, got: " + address.getPort());
-      }
-      addresses.add(InetSocketAddress.createUnresolved(address.getHost(), address.getPort()));
+      addresses.add(decode(address));
     }
     return new Result.Members(addresses);
+  }
+
+  private static InetSocketAddress decode(Address address) throws WireException {
+    if (address.getPort() <= 0 || address.getPort() > PORT_MAX) {
+      throw new WireException("expected a port, got: " + address.getPort());
+    }
+    return InetSocketAddress.createUnresolved(address.getHost(), address.getPort());
+  }
+
+  private static Result.Synced decode(Synced synced) throws WireException {
+    var published = new LinkedHashMap<NodeId, Long>();
+    for (LastPublication last : synced.getPublicationsList()) {
+      published.put(IdentityWire.fromProto(last.getOrigin()), last.getSerial());
+    }
+    return new Result.Synced(published);
   }
 
   private static CallFailure decode(Failure failure) throws WireException {

@@ -66,6 +66,8 @@ public enum ClusterFeature {
   /** Nodes ask each other about owners that may have ended, and report exits outside the log. */
   OWNER_CHECKS(9),
 
+  /** Nodes echo probes on each lane, and offer clients a node that has fewer. */
+  CLIENT_REBALANCING(9),
   /** Nodes tell voters of a newer log or list, and polls for a quorum lease name their list. */
   LIST_OF_VOTERS(9),
 

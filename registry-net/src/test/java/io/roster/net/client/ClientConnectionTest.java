@@ -22,6 +22,8 @@ import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
+import io.roster.net.wire.RegistryRequest;
+import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import io.roster.worker.TopicSubscription;
 import java.net.InetAddress;
@@ -30,11 +32,17 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which nodes a client tries, and which connection a request takes. */
 class ClientConnectionTest {
@@ -337,6 +345,260 @@ class ClientConnectionTest {
     }
   }
 
+  /** The client is on a, which offers b. */
+  @Nested
+  class OfferOfAnotherNode {
+    private static final List<InetSocketAddress> SEEDS =
+        List.of(address("127.0.0.1"), address("127.0.0.2"));
+
+    private final Line a = new Line("a");
+    private final Line b = new Line("b");
+    private final List<Long> serials = new ArrayList<>();
+
+    private ClientConnection subscribed() {
+      var connection = connection(SEEDS);
+      var _ = listen(connection, "news", serials);
+      dials.get(0).onOpen(a);
+      answer(0, a, new Result.Delivered());
+      timers.clear();
+      return connection;
+    }
+
+    private void offer() {
+      respond(0, 0, new Result.Offer(node("b"), address("127.0.0.3")));
+    }
+
+    private void beginSync() {
+      offer();
+      dials.get(1).onOpen(b);
+      answer(1, b, new Result.Delivered());
+    }
+
+    /** Replies to the node's latest request. */
+    private void answer(int dial, Line line, Result result) {
+      respond(dial, line.requests.getLast(), result);
+    }
+
+    private static Result synced(long serial) {
+      return new Result.Synced(Map.of(node("x"), serial));
+    }
+
+    private static CompletableFuture<Result> ask(ClientConnection via, RegistryRequest request) {
+      return via.request(
+          new Operation.Registry(RegistryWire.REQUESTS.encode(request)), Duration.ofHours(1), "");
+    }
+
+    @Test
+    void a_message_takes_the_next_node_only_after_all_replies_and_the_syncs_of_both() {
+      try (var connection = subscribed()) {
+        offer();
+        dials.get(1).onOpen(b);
+        var _ = call(connection, "early");
+        answer(1, b, new Result.Delivered());
+        var _ = call(connection, "late");
+        assertThat(a.operations.getLast()).isInstanceOf(Operation.Deliver.class);
+
+        answer(0, a, new Result.Delivered());
+        answer(1, b, synced(0));
+        assertThat(a.operations).hasSize(3).endsWith(new Operation.Sync());
+        assertThat(b.operations).hasSize(2).endsWith(new Operation.Sync());
+        answer(0, a, synced(0));
+
+        assertThat(b.operations).hasSize(3).last().isInstanceOf(Operation.Deliver.class);
+        assertThat(connection.node()).contains(node("b"));
+        assertThat(closed).containsExactly(node("a"));
+      }
+    }
+
+    @Test
+    void each_publication_arrives_once_and_in_order_whichever_node_is_ahead() {
+      try (var _ = subscribed()) {
+        respond(0, 0, published("x", 1));
+        beginSync();
+        LongStream.of(3, 4).forEach(it -> respond(1, 0, published("x", it)));
+        LongStream.of(2, 3, 4, 5).forEach(it -> respond(0, 0, published("x", it)));
+        answer(0, a, synced(3));
+        answer(1, b, synced(4));
+        LongStream.of(5, 6).forEach(it -> respond(1, 0, published("x", it)));
+
+        assertThat(serials).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+      }
+    }
+
+    @Test
+    void a_publication_is_not_lost_behind_a_later_one_of_another_lane() {
+      try (var _ = subscribed()) {
+        beginSync();
+        respond(0, 0, published("x", 2));
+        answer(0, a, synced(0));
+        answer(1, b, synced(0));
+        LongStream.of(1, 2).forEach(it -> respond(1, 0, published("x", it)));
+
+        assertThat(serials).containsExactly(1L, 2L);
+      }
+    }
+
+    enum Obstacle {
+      NOT_SYNCED,
+      OTHER_PEERS,
+      NEXT_CLOSES,
+      NEXT_LEAVES,
+      TIMEOUT,
+      FLOOD,
+      NEW_TOPIC
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_move_that_is_given_up_loses_nothing(Obstacle obstacle) {
+      try (var connection = subscribed()) {
+        beginSync();
+        respond(0, 0, published("x", 1));
+        respond(1, 0, published("x", 1));
+        var held = call(connection, "any");
+        answer(0, a, synced(0));
+
+        switch (obstacle) {
+          case NOT_SYNCED -> answer(1, b, new Result.Failure(new CallFailure.NotSent("no")));
+          case OTHER_PEERS -> answer(1, b, new Result.Synced(Map.of()));
+          case NEXT_CLOSES -> dials.get(1).onClosed("reset");
+          case NEXT_LEAVES -> respond(1, 0, new Result.Leaving());
+          case TIMEOUT -> timers.get(timers.size() - 2).run(); // the last is that of the call
+          case FLOOD -> LongStream.range(2, 5_000).forEach(it -> respond(1, 0, published("x", it)));
+          case NEW_TOPIC -> {
+            var _ =
+                connection.request(new Operation.Listen(new ProcessName("t"), true), TIMEOUT, "");
+          }
+        }
+
+        respond(0, a.requests.get(2), new Result.Delivered());
+        assertThat(held).isCompletedWithValue(new Result.Delivered());
+        assertThat(serials).containsExactly(1L);
+        assertThat(connection.node()).contains(node("a"));
+        assertThat(closed).containsExactly(node("b"));
+      }
+    }
+
+    @Test
+    void a_held_message_waits_for_another_connection_if_the_old_node_leaves() {
+      try (var connection = subscribed()) {
+        beginSync();
+        var _ = call(connection, "any");
+        var c = new Line("c");
+
+        respond(0, 0, new Result.Leaving());
+        dials.get(2).onOpen(c);
+
+        assertThat(a.operations).noneMatch(Operation.Deliver.class::isInstance);
+        assertThat(c.operations.getLast()).isInstanceOf(Operation.Deliver.class);
+      }
+    }
+
+    @Test
+    void a_slow_call_keeps_the_client_on_its_node_and_delays_no_other() {
+      try (var connection = subscribed()) {
+        var _ = call(connection, "slow");
+        beginSync();
+
+        var _ = call(connection, "other");
+
+        assertThat(a.operations).hasSize(3).noneMatch(Operation.Sync.class::isInstance);
+      }
+    }
+
+    @Test
+    void a_request_with_a_short_timeout_ends_the_pause() {
+      try (var connection = subscribed()) {
+        beginSync();
+        var lookup = new Operation.Whereis(new ProcessName("n"));
+        var _ = connection.request(lookup, Duration.ofSeconds(1), "");
+
+        timers.getLast().run();
+
+        assertThat(a.operations).endsWith(lookup);
+      }
+    }
+
+    @Test
+    void renewals_and_waits_for_locks_neither_pause_nor_fail() {
+      try (var connection = subscribed()) {
+        var wait = ask(connection, new RegistryRequest.Acquire("l", "n", true, Map.of(), 9, 0));
+        beginSync();
+        var renewal = ask(connection, new RegistryRequest.Renew("l"));
+
+        respond(0, a.requests.get(2), synced(0));
+        answer(1, b, synced(0));
+        respond(0, a.requests.get(1), new Result.Delivered());
+        answer(0, a, new Result.Delivered());
+
+        assertThat(connection.node()).contains(node("b"));
+        assertThat(wait).isCompletedWithValue(new Result.Delivered());
+        assertThat(renewal).isCompletedWithValue(new Result.Delivered());
+      }
+    }
+
+    @Test
+    void a_watch_gets_no_change_that_the_next_node_may_lack() {
+      try (var connection = subscribed()) {
+        var poll = ask(connection, new RegistryRequest.PollAll(1));
+        beginSync();
+
+        respond(0, a.requests.get(1), new Result.Reply("", ByteString.EMPTY));
+        answer(0, a, synced(0));
+        answer(1, b, synced(0));
+
+        assertThat(poll).isCompletedWithValue(new Result.Leaving());
+        assertThat(closed).containsExactly(node("a"));
+      }
+    }
+
+    @Test
+    void an_address_that_leads_to_another_node_or_opens_too_late_is_not_used() {
+      try (var connection = subscribed()) {
+        offer();
+        dials.get(1).onOpen(new Line("c"));
+        offer();
+        runTimers();
+        dials.get(2).onOpen(b);
+
+        assertThat(closed).containsExactly(node("c"), node("b"));
+        assertThat(connection.node()).contains(node("a"));
+      }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "2, true, true, 127.0.0.3, true",
+      "2, true, false, 127.0.0.3, false",
+      "2, false, true, 127.0.0.3, false",
+      "2, false, true, 127.0.0.2, true",
+      "1, true, true, 127.0.0.3, false"
+    })
+    void the_options_of_the_client_decide_whether_it_dials(
+        int seeds, boolean discovers, boolean rebalances, String host, boolean isDialed) {
+      try (var _ = connection(new NodeAddresses(SEEDS.subList(0, seeds), discovers, rebalances))) {
+        dials.get(0).onOpen(a);
+
+        respond(0, 0, new Result.Offer(node("b"), address(host)));
+
+        assertThat(dials).hasSize(isDialed ? 2 : 1);
+      }
+    }
+
+    @Test
+    void a_client_with_one_address_takes_offers_once_it_has_lost_its_first_node() {
+      try (var _ = connection(SEEDS.subList(0, 1))) {
+        dials.get(0).onOpen(a);
+        dials.get(0).onClosed("restarted");
+        dials.get(1).onOpen(new Line("c"));
+
+        respond(1, 0, new Result.Offer(node("b"), address("127.0.0.3")));
+
+        assertThat(dialed).endsWith(address("127.0.0.3"));
+      }
+    }
+  }
+
   private static Result published(String origin, long serial) {
     return new Result.Published("news", "text", ByteString.EMPTY, node(origin), serial);
   }
@@ -367,10 +629,14 @@ class ClientConnectionTest {
   }
 
   private ClientConnection connection(List<InetSocketAddress> seeds) {
+    return connection(new NodeAddresses(seeds, true, true));
+  }
+
+  private ClientConnection connection(NodeAddresses addresses) {
     return new ClientConnection(
         system,
         TopicListeners.of(system),
-        new NodeAddresses(seeds, true),
+        addresses,
         _ -> dns.join(),
         new ClientPlatform(new Dialer(), system.ticker(), system.timers(), InstantSource.system()),
         LinkOptions.of("test", Cookie.of("0123456789abcdef")));

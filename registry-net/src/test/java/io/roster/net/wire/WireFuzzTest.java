@@ -164,6 +164,7 @@ class WireFuzzTest {
                 new Operation.Deliver(
                     new Recipient.At(new Named(NAME, NODE.name())), "string", BYTES, true, ""),
                 new Operation.Whereis(NAME),
+                new Operation.Sync(),
                 new Operation.Registry(BYTES),
                 new Operation.Listen(NAME, true),
                 new Operation.Listen(NAME, false),
@@ -191,6 +192,8 @@ class WireFuzzTest {
             new Result.Members(List.of(InetSocketAddress.createUnresolved("10.0.0.1", 7_001))),
             new Result.Published("prices", "string", BYTES, NODE, 5),
             new Result.Found(List.of("ada", "bob")),
+            new Result.Offer(NODE, InetSocketAddress.createUnresolved("10.0.0.1", 7_001)),
+            new Result.Synced(Map.of(NODE, 5L)),
             new Result.Leaving());
     var failures = ClientWireTest.failures().map(Result.Failure::new);
 

@@ -29,7 +29,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +56,6 @@ public final class Topics {
   private final PublicationTap tap;
   private final DuplicateRegistry<String, Boolean> subscribers;
   private final TopicListeners listeners;
-  private final AtomicLong serials = new AtomicLong();
 
   private Topics(ProcessSystem system, Transport transport, MessageTypes types) {
     this.system = system;
@@ -140,7 +138,8 @@ public final class Topics {
         .sendOrHold(
             encoded,
             () -> {
-              PublishResult sent = sendToPeers(lane, topic, encoded);
+              PublishResult sent =
+                  tap.numbered(serial -> sendToPeers(lane, topic, encoded, serial));
               if (!result.compareAndSet(null, sent)) {
                 onUnseen(topic, sent);
               }
@@ -158,9 +157,8 @@ public final class Topics {
     }
   }
 
-  private PublishResult sendToPeers(Lane lane, String topic, Encoded encoded) {
-    var publication =
-        new Publication(topic, encoded.type(), encoded.value(), serials.incrementAndGet());
+  private PublishResult sendToPeers(Lane lane, String topic, Encoded encoded, long serial) {
+    var publication = new Publication(topic, encoded.type(), encoded.value(), serial);
     notifyListeners(system.node(), publication);
     tap.onPublished(publication);
     var frame = new Frame(Feature.TOPICS, publication.encode());

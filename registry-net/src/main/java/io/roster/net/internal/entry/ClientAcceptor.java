@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the clients of a node. Thread-safe and non-blocking.
@@ -42,6 +44,9 @@ public final class ClientAcceptor {
   private final CompletableFuture<Void> deserted = new CompletableFuture<>();
   private volatile ByteString members = announcement(new Result.Members(List.of()));
   private volatile boolean leaving;
+
+  /** Null until it has started, and on a node without sockets. */
+  volatile @Nullable ClientRebalancer rebalancer;
 
   /** {@code registry} makes the session for a client's connection. */
   public ClientAcceptor(
@@ -97,6 +102,14 @@ public final class ClientAcceptor {
         });
   }
 
+  boolean isLeaving() {
+    return leaving;
+  }
+
+  Stream<ClientConversation> conversations() {
+    return conversations.values().stream();
+  }
+
   private void completeIfDeserted() {
     if (leaving && conversations.isEmpty()) {
       deserted.complete(null);
@@ -114,7 +127,7 @@ public final class ClientAcceptor {
     }
   }
 
-  private static ByteString announcement(Result result) {
+  static ByteString announcement(Result result) {
     return ClientWire.encode(new Response(0, result));
   }
 

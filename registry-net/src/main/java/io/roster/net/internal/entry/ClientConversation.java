@@ -19,6 +19,7 @@ import io.roster.net.wire.ClientMessage.Request;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class ClientConversation {
   private static final int SAMPLE = 32;
 
   final ClientFeed feed;
+  final ClientOffers offers;
   final RegistrySession registry;
   private final ByteBudget memory;
   private final AtomicBoolean isTooSlow = new AtomicBoolean();
@@ -74,6 +76,9 @@ final class ClientConversation {
     this.registry = node.registry.apply(session);
     this.memory = node.listeners.budget();
     this.feed = new ClientFeed(session, node.listeners);
+    this.offers =
+        new ClientOffers(
+            ClusterFeature.CLIENT_REBALANCING.isIn(session.protocol()), node.part.nowNanos());
     this.order = new SendOrder<>(node.part);
   }
 
@@ -111,12 +116,22 @@ final class ClientConversation {
       case Operation.Find search -> node.searches.start(search, result -> respond(id, result));
       case Operation.Registry(var bytes) ->
           registry.serve(bytes, reply -> respond(id, new Result.Reply("", reply)));
+      case Operation.Sync() -> sync(id);
       case Operation.Cancel() -> {
         var found = pending.get(id);
         if (found != null) {
           found.delivery.cancel();
         }
       }
+    }
+  }
+
+  private void sync(long id) {
+    ClientRebalancer rebalancer = node.rebalancer;
+    if (rebalancer == null) {
+      respond(id, new Result.Failure(new CallFailure.NotSent("the node is starting")));
+    } else {
+      rebalancer.sync(this, result -> respond(id, result));
     }
   }
 

@@ -54,8 +54,10 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   /** High, because all clients behind one address may reconnect together. */
   private static final int HANDSHAKES_PER_ADDRESS_MAX = 256;
 
-  /** Not a {@link Feature}, because that enum is released. */
+  /** These two are no {@link Feature}, because that enum is released. */
   private static final int HEALTH_FEATURE = 9;
+
+  private static final int ECHO_FEATURE = 10;
 
   private final NodeId self;
   private final LinkOptions options;
@@ -77,6 +79,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Channel server;
   private volatile BiConsumer<NodeId, ByteString> healthListener = (from, payload) -> {};
+  private volatile BiConsumer<NodeId, ByteString> echoListener = (from, payload) -> {};
 
   private record Handler(Feature feature, FrameListener listener) {}
 
@@ -315,11 +318,33 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     healthListener = listener;
   }
 
+  /** The connections of each link. */
+  public int laneCount() {
+    return options.limits().dataLanes() + 1;
+  }
+
+  /** Sends a probe or its echo on one of the {@link #laneCount} connections, if there is a link. */
+  public void sendEcho(NodeName peer, int lane, ByteString payload) {
+    var open = links.open.get(peer);
+    if (open != null && lane >= 0 && lane < open.lanes().size()) {
+      var unused = open.lanes().get(lane).send(ECHO_FEATURE, payload, 0, Urgency.PREFERRED);
+    }
+  }
+
+  /** Sets the receiver of {@link #sendEcho}, which must not block. */
+  public void onEchoFrames(BiConsumer<NodeId, ByteString> listener) {
+    echoListener = listener;
+  }
+
   @SuppressWarnings("try") // the scope only needs closing
   private void onData(NodeId from, Data data) {
     int feature = data.feature();
     if (feature == HEALTH_FEATURE) {
       healthListener.accept(from, data.payload());
+      return;
+    }
+    if (feature == ECHO_FEATURE) {
+      echoListener.accept(from, data.payload());
       return;
     }
     var handler = feature >= 0 && feature < handlers.length() ? handlers.get(feature) : null;

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -51,6 +53,7 @@ public final class Router {
   private final Map<ShardId, Route> routes = new ConcurrentHashMap<>();
   private final Set<Route> holding = ConcurrentHashMap.newKeySet();
   private final AtomicInteger held = new AtomicInteger();
+  private final AtomicLong everHeld = new AtomicLong();
   private volatile Supplier<Optional<String>> refusal = Optional::empty;
 
   public Router(NodeId self, LocalShards shards, Host host) {
@@ -66,6 +69,13 @@ public final class Router {
     } else {
       withRoute(shard, route -> route.send(envelope));
     }
+  }
+
+  /** The result tells whether any envelope has waited here since this call. */
+  public BooleanSupplier watchHeld() {
+    long before = everHeld.get();
+    boolean isHolding = held.get() > 0;
+    return () -> isHolding || everHeld.get() != before;
   }
 
   /** The ownership that gets the envelopes for a shard now. */
@@ -234,6 +244,7 @@ public final class Router {
     private void hold(Deque<ShardEnvelope> queue, ShardEnvelope envelope) {
       queue.add(envelope);
       held.incrementAndGet();
+      everHeld.incrementAndGet();
       if (holding.add(this)) {
         host.onHolding(shard);
       }

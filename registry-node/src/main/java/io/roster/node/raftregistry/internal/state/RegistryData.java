@@ -54,7 +54,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistryData {
 
-  /** The two tables of a voter share longer metadata. Each row has its own copy of short metadata. */
+  /**
+   * The two tables of a voter share longer metadata. Each row has its own copy of short metadata.
+   */
   private static final int COPIED_CHARS_MAX = 64;
 
   private final RowTable table;

@@ -49,6 +49,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -148,6 +149,11 @@ public final class Envelopes {
     dispatch(to.shard, envelope);
     envelope.sender = null;
     return Optional.ofNullable(envelope.failure);
+  }
+
+  /** See {@link Router#watchHeld}. */
+  public BooleanSupplier watchHeld() {
+    return router.watchHeld();
   }
 
   private void dispatch(ShardId shard, ShardEnvelope envelope) {
