@@ -43,6 +43,14 @@ public interface Transport {
     return send(peer, Lane.control(), frame);
   }
 
+  /**
+   * Like {@link #send} on the control lane, for a sender that forms its own batches. The frame does
+   * not wait for others, even if it follows the last one closely.
+   */
+  default Sent sendAtOnce(NodeName peer, Frame frame) {
+    return send(peer, Lane.control(), frame);
+  }
+
   /** Ends the wait of all frames of {@link #sendWithNext}. */
   default void flush() {}
 

@@ -10,6 +10,7 @@ import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.LogStep;
 import io.roster.node.log.internal.protocol.AppliedLog;
+import io.roster.node.log.internal.protocol.LogFeed;
 import io.roster.node.log.wire.LogCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,50 @@ class LogFeedTest {
 
     assertThat(outsider.receivedBytes).isLessThan(10_000);
     assertThat(cluster.leader().disk.usedBytes()).isLessThan(4L * LARGE);
+  }
+
+  @Test
+  void in_a_long_run_of_commits_a_node_that_proposes_nothing_gets_their_changes_together() {
+    List<Changes> feed = feedOf(outsider);
+    var start = cluster.simulation.now();
+
+    IntStream.range(0, 500).forEach(_ -> cluster.confirm(cluster.leader().write()));
+    cluster.runMillis(15);
+
+    long paces = cluster.simulation.now().minus(start).dividedBy(LogFeed.PACE);
+    assertThat(feed.subList(0, 50)).allMatch(it -> it.changes().size() == 1);
+    assertThat(feed.size()).isLessThan(400).isLessThanOrEqualTo(52 + (int) paces);
+    assertThat(outsider.view.items).isEqualTo(cluster.leader().view.items);
+  }
+
+  @Test
+  void a_node_that_proposes_now_and_then_gets_each_change_at_once() {
+    List<Changes> feed = feedOf(outsider);
+
+    for (int i = 0; i < 500; i++) {
+      cluster.confirm((i % 40 == 0 ? outsider : cluster.leader()).write());
+    }
+
+    assertThat(feed).hasSizeGreaterThan(490).allMatch(it -> it.changes().size() == 1);
+  }
+
+  /** The messages with changes that are sent to this node from now on. */
+  private List<Changes> feedOf(SimLogNode node) {
+    var feed = new ArrayList<Changes>();
+    cluster.snapshotEntries = 10_000; // A snapshot can end a subscription.
+    cluster.voters().forEach(cluster::restart);
+    cluster.recover();
+    cluster.runMillis(1000);
+    cluster.delayMillis =
+        packet -> {
+          if (packet.to().equals(node)
+              && packet.message() instanceof Changes it
+              && !it.changes().isEmpty()) {
+            feed.add(it);
+          }
+          return 0;
+        };
+    return feed;
   }
 
   @Test

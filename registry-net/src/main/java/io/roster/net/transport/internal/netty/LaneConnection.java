@@ -289,6 +289,13 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return send(feature.number(), payload, 0, Urgency.VITAL, true);
   }
 
+  /** Writes a small frame on this thread if it can, even in a burst. */
+  Sent sendAtOnce(Feature feature, ByteString payload) {
+    Sent sent = sendWithNext(feature, payload);
+    flush();
+    return sent;
+  }
+
   void flush() {
     if (buffer.bytes() > 0 && !direct.tryWrite(buffer)) {
       buffer.flush();

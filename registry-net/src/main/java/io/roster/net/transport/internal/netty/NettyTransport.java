@@ -266,6 +266,14 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   }
 
   @Override
+  public Sent sendAtOnce(NodeName peer, Frame frame) {
+    var open = links.open.get(peer);
+    return open == null
+        ? new Sent.NotConnected()
+        : open.connection(Lane.control()).sendAtOnce(frame.feature(), frame.payload());
+  }
+
+  @Override
   public void flush() {
     links.open.forEach((peer, open) -> open.connection(Lane.control()).flush());
   }

@@ -106,6 +106,19 @@ class DirectWritesIT {
   }
 
   @Test
+  void frames_that_are_sent_at_once_need_no_event_loop_even_in_a_burst() throws Exception {
+    var small = ByteString.copyFrom(new byte[8]);
+    for (int i = 0; i < 50; i++) {
+      assertThat(lane.sendAtOnce(Feature.NAMES, small)).isEqualTo(new Sent.Queued());
+    }
+
+    assertThat(lane.fill()).isZero();
+    for (int i = 0; i < 50; i++) {
+      assertThat(((LinkMessage.Data) read()).payload()).isEqualTo(small);
+    }
+  }
+
+  @Test
   void more_than_a_packet_does_not_wait() throws Exception {
     queue();
     queue();

@@ -303,7 +303,7 @@ public final class LogPart {
   private void transmit(NodeName to, ByteString bytes) {
     if (VoterFrame.isReadBy(to, transport)
         && (bytes.size() < LARGE_BYTES || transport.fill(to, Lane.control()) < FILL_MAX)) {
-      var _ = transport.send(to, Lane.control(), new Frame(Feature.NAMES, bytes));
+      var _ = transport.sendAtOnce(to, new Frame(Feature.NAMES, bytes));
     }
   }
 }

@@ -7,7 +7,9 @@ import io.roster.node.log.internal.message.LogMessage.Behind;
 import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogMessage.Follow;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +18,19 @@ import java.util.Optional;
 /**
  * Sends a voter's changes to the nodes that subscribe, and each node's receipts to that node. It
  * keeps the changes since the snapshot before the last, and has no queue for a subscriber.
+ *
+ * <p>Each message wakes two threads of its receiver. So in a long run of quick commits, a node that
+ * proposes nothing gets the changes only once in each {@link #PACE}. A node that competes for a
+ * lock has receipts, and still hears of each release at once.
  */
 public final class LogFeed {
   /** A subscriber gets no further change while it has not acknowledged this many bytes. */
   static final int WINDOW_BYTES = 512 * 1024;
+
+  public static final Duration PACE = Duration.ofMillis(10);
+
+  /** A subscriber may be 50 messages ahead of the pace, so that short bursts are not delayed. */
+  private static final long CREDIT_NANOS = 50 * PACE.toNanos();
 
   private static final long SUBSCRIPTION_NANOS = 3_000_000_000L;
 
@@ -37,6 +48,9 @@ public final class LogFeed {
     long acknowledged;
     long sent;
     long heardNanos;
+
+    /** It gets no changes before this time, except with a receipt or on request. */
+    long dueNanos = Long.MIN_VALUE;
   }
 
   public LogFeed(long log, long position, LogMessage.Sender sender) {
@@ -81,20 +95,29 @@ public final class LogFeed {
     send(node, to, Optional.empty());
   }
 
-  /** Sends the new changes, with the receipts of the same entry. */
-  public void publish(List<Receipt> receipts) {
+  /**
+   * Sends the new changes, with the receipts of the same entry. If it has kept some back, it
+   * returns the time after which to call it again.
+   */
+  public Optional<Duration> publish(List<Receipt> receipts, long nowNanos) {
     for (Receipt receipt : receipts) {
       Subscriber to = subscribers.get(receipt.proposer().name());
       if (to != null) {
         send(receipt.proposer().name(), to, Optional.of(receipt));
+        to.dueNanos = Long.MIN_VALUE;
       }
     }
     subscribers.forEach(
         (node, to) -> {
-          if (hasNext(to)) {
+          if (hasNext(to) && nowNanos >= to.dueNanos) {
+            to.dueNanos = Math.max(to.dueNanos, nowNanos - CREDIT_NANOS) + PACE.toNanos();
             send(node, to, Optional.empty());
           }
         });
+    return subscribers.values().stream()
+        .filter(this::hasNext)
+        .map(it -> Duration.ofNanos(it.dueNanos - nowNanos))
+        .min(Comparator.naturalOrder());
   }
 
   public void forgetSilent(long nowNanos) {

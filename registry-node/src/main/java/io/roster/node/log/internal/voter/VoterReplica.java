@@ -12,9 +12,12 @@ import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.protocol.AppliedLog;
 import io.roster.node.log.internal.protocol.LogFeed;
 import io.roster.node.log.internal.protocol.StateDigests;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -50,6 +53,7 @@ final class VoterReplica {
   private Iterator<ByteString> unread = Collections.emptyIterator();
   private long entryBytes;
   private long appliedIndex;
+  private boolean isPublishPlanned;
 
   /** The rest of an image that is read only for its digest. */
   private Iterator<ByteString> unhashed = Collections.emptyIterator();
@@ -82,7 +86,7 @@ final class VoterReplica {
     var step = (ByteString) operation;
     var receipts = new ArrayList<Receipt>();
     applied.apply(step, feed::add, receipts::add);
-    feed.publish(receipts);
+    publish(receipts);
     entryBytes += LogMessage.weight(step);
     boolean needsDigest = digests.entryApplied(context.scheduler().nowNanos());
     // At such a multiple, the library would take a snapshot unless it finds one.
@@ -91,6 +95,19 @@ final class VoterReplica {
     } else if (needsDigest && log.lastLogOrSnapshotIndex() - index <= DIGEST_BACKLOG_MAX) {
       startDigest();
     }
+  }
+
+  private void publish(List<Receipt> receipts) {
+    Optional<Duration> delay = feed.publish(receipts, context.scheduler().nowNanos());
+    if (delay.isPresent() && !isPublishPlanned) {
+      isPublishPlanned = true;
+      context.scheduler().after(delay.get(), () -> later.execute(this::publishRest));
+    }
+  }
+
+  private void publishRest() {
+    isPublishPlanned = false;
+    publish(List.of());
   }
 
   /** A node that doubts its view gets a new snapshot, so that the view does not go back. */
