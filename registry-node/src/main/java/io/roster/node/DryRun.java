@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.PrivateFiles;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.internal.udp.NodeMemory;
 import io.roster.net.rpc.Rpc;
@@ -15,21 +16,25 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.IpAddresses;
 import io.roster.node.config.internal.Preflight;
 import io.roster.node.config.internal.Preflight.Topic;
+import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
 import io.roster.worker.RosterModule;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Calls those checks of a start that open no port or store and write nothing, so it can run beside
@@ -56,15 +61,45 @@ record DryRun(NodeOptions options, Preflight preflight) {
   private void checkData(Path directory) {
     var memory = new NodeMemory(directory, options.name());
     var _ = preflight.attempt(Topic.DATA, () -> memory.checkedWithoutWriting().keyring());
-    preflight.skip("the free space in the data directory, and a voter's log in it");
+    Path log = directory.resolve("log-" + options.name());
+    if (options.quorumVoters().contains(options.name()) && Files.exists(log)) {
+      // With such a log, as after one start by root, the voter runs but never votes.
+      preflight.check(Topic.DATA, () -> requireWritableFolder(log));
+    }
+    preflight.skip("the free space in the data directory, and the contents of a voter's log");
   }
 
   private void checkStore() {
-    var _ = preflight.attempt(Topic.STORE, () -> Databases.check(options));
+    preflight.check(
+        Topic.STORE,
+        () -> {
+          if (Databases.check(options).isPresent()
+              && options.storeUrl().map(StoreUrl::parse).orElse(null)
+                  instanceof StoreUrl.Sqlite(Path file)) {
+            requireWritable(PrivateFiles.folderOf(file));
+            requireWritable(file);
+          }
+        });
     if (options.storeUrl().isPresent()) {
       preflight.skip(
           "whether the database accepts this node: its login, permissions, schema and shards");
     }
+  }
+
+  private static void requireWritableFolder(Path folder) throws IOException {
+    checkArgument(Files.isDirectory(folder), "expected a folder, got: the file %s", folder);
+    requireWritable(folder);
+    try (Stream<Path> files = Files.list(folder)) {
+      files.forEach(DryRun::requireWritable);
+    }
+  }
+
+  private static void requireWritable(Path path) {
+    checkArgument(
+        Files.isWritable(path) || !Files.exists(path),
+        "expected that the user %s may write to %s, got: no permission, or a read-only file system",
+        System.getProperty("user.name"),
+        path);
   }
 
   /** A start learns these from the system, when it binds the ports. */

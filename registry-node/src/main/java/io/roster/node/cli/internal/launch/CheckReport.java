@@ -63,8 +63,11 @@ record CheckReport(
         preflight.unchecked());
   }
 
+  /** The result comes last, because a service manager shows only the end of the output. */
   String text() {
     var lines = new ArrayList<String>();
+    lines.add("not checked:");
+    unchecked.forEach(it -> lines.add("  - " + it));
     if (ok) {
       lines.add("node " + node + ": found nothing that a start would refuse");
       lines.add("  voters: " + describeVoters());
@@ -73,8 +76,6 @@ record CheckReport(
       lines.add("a start would be refused:");
       problems.forEach(it -> lines.add("  - " + it.message()));
     }
-    lines.add("not checked:");
-    unchecked.forEach(it -> lines.add("  - " + it));
     return String.join(System.lineSeparator(), lines);
   }
 

@@ -198,6 +198,17 @@ class NodeCheckIT {
   }
 
   @Test
+  void a_log_that_cannot_be_used_is_a_problem_only_for_a_voter() throws IOException {
+    Files.writeString(folder.resolve("log-a"), "a file instead of a folder");
+
+    assertThat(check(config("data-dir = \"@\", quorum.voters = a")).problems())
+        .singleElement()
+        .asString()
+        .contains("log-a");
+    assertThat(check(config("data-dir = \"@\", quorum.voters = b")).problems()).isEmpty();
+  }
+
+  @Test
   void it_creates_no_directory_asks_no_seed_and_starts_no_module() throws IOException {
     try (var seed = ServerSocketChannel.open()) {
       seed.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
@@ -224,7 +235,7 @@ class NodeCheckIT {
   @Test
   void it_passes_beside_the_running_voter_with_the_same_ports_and_directory() throws Exception {
     Path config = config("data-dir = \"@/data\", quorum.voters = a");
-    try (var node = RosterNode.start(options(config))) {
+    try (var node = RosterNode.builder(options(config)).start()) {
       String admin = "--admin-port=" + node.adminAddress().getPort();
       String link = "--link-port=" + node.linkAddress().getPort();
 
