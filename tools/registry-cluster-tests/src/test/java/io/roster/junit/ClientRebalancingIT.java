@@ -12,6 +12,7 @@ import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
 import io.roster.net.options.Cookie;
 import io.roster.node.RosterNode;
+import io.roster.worker.WorkerRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ClientRebalancingIT {
   private static final int CLIENTS = 12;
 
+  private final Scripted words = new Scripted();
   private final List<RosterNode> nodes = new ArrayList<>();
   private final List<User> users = new ArrayList<>();
 
@@ -43,10 +45,10 @@ class ClientRebalancingIT {
   @ParameterizedTest
   @EnumSource(names = {"DEFAULT", "VOTERS"})
   void clients_spread_without_losing_or_reordering_anything(Mode mode) throws Exception {
-    nodes.add(mode.startFirst(Mode.options("a")));
-    nodes.add(mode.join(nodes.getFirst(), Mode.options("b")));
+    nodes.add(mode.startFirst(Mode.options("a"), words.perId));
+    nodes.add(mode.join(nodes.getFirst(), Mode.options("b"), words.perId));
     IntStream.range(0, CLIENTS).forEach(it -> users.add(new User("user-" + it)));
-    RosterNode c = mode.join(nodes.getFirst(), Mode.options("c"));
+    RosterNode c = mode.join(nodes.getFirst(), Mode.options("c"), words.perId);
     nodes.add(c);
 
     int steps = 0;
@@ -59,6 +61,7 @@ class ClientRebalancingIT {
     for (User user : users) {
       await().atMost(TIMEOUT).until(() -> user.hasSeen(all.getLast()));
       assertThat(user.casts).isEqualTo(all);
+      assertThat(words.read(user.worker())).map(Integer::valueOf).isEqualTo(all);
       assertThat(user.publications).isEqualTo(all);
       assertThat(user.watched).isSorted().doesNotHaveDuplicates();
       assertThat(user.interruptions).containsExactly("snapshot");
@@ -66,10 +69,14 @@ class ClientRebalancingIT {
     }
   }
 
-  /** Each client casts the number, and learns it from a topic and from a watch. */
+  /**
+   * Each client casts the number to a process and a worker, and learns it from a topic and from a
+   * watch.
+   */
   private void step(int number) {
     var casts =
         users.stream().map(it -> it.client.sendAsync(it.receiver, number, TIMEOUT)).toList();
+    users.forEach(it -> it.worker().cast(words.add("" + number), TIMEOUT).orElseThrow());
     var _ = nodes.get(1).topics().publish("steps", number);
     assertThat(users.getFirst().lease.register("step", Map.of("number", "" + number))).isTrue();
     casts.stream().map(CompletableFuture::join).forEach(it -> it.orElseThrow());
@@ -88,7 +95,7 @@ class ClientRebalancingIT {
 
     User(String name) {
       this.name = name;
-      var builder = RosterClient.builder("roster", Cookie.DEVELOPMENT);
+      var builder = RosterClient.builder("roster", Cookie.DEVELOPMENT).module(words.perId);
       nodes.forEach(it -> builder.address(it.linkAddress()));
       client = builder.open();
       assertThat(client.awaitConnected(TIMEOUT)).isTrue();
@@ -107,6 +114,10 @@ class ClientRebalancingIT {
       token = lease.lock(name, Duration.ZERO).orElseThrow();
       var _ = client.subscribe("steps", Integer.class, publications::add);
       var _ = client.watch("step", this);
+    }
+
+    WorkerRef<Scripted.Message> worker() {
+      return client.worker(words.perId, name);
     }
 
     boolean isOn(RosterNode node) {
