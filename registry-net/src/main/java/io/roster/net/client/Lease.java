@@ -190,7 +190,9 @@ public final class Lease implements AutoCloseable {
    */
   public OptionalLong lock(String name, Duration wait) {
     HolderJournal.recordWrites();
-    var unused = isAlive(); // a failure below tells the program of the end
+    if (!lives()) {
+      locks.close(); // the failure below tells the program
+    }
     OptionalLong token = take(name, wait);
     token.ifPresent(it -> locks.taken(name, it));
     return token;

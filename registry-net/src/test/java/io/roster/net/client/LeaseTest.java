@@ -637,12 +637,14 @@ class LeaseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, 4", "60, 10"})
+  @CsvSource({"4, 4", "60, 10", "0, 10"})
   void a_holder_that_checks_its_lease_has_until_its_next_check_within_a_limit(int gap, int extra) {
     Lease lease = openWithLock();
     assertThat(lease.isAlive()).isTrue();
-    advance(gap);
-    assertThat(lease.isAlive()).isTrue();
+    if (gap > 0) {
+      advance(gap);
+      assertThat(lease.isAlive()).isTrue();
+    }
     replies.put(Renew.class, completedFuture(LOST));
 
     advance(9 + extra);

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Tells the frames of an application from those of the JDK, of Roster and of its libraries. */
-final class AppFrames {
+public final class AppFrames {
   private static final Pattern NOT_THE_APPLICATION =
       Pattern.compile(
           "(javax?|jdk|sun|com\\.(sun|google|hazelcast)|io\\.(netty|microraft)"
@@ -15,7 +15,8 @@ final class AppFrames {
 
   private AppFrames() {}
 
-  static boolean isApplication(String className) {
+  /** Takes the name of a class, or a frame that begins with one. */
+  public static boolean isApplication(String className) {
     return !NOT_THE_APPLICATION.matcher(className).matches();
   }
 

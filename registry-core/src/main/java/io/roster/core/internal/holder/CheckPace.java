@@ -10,27 +10,35 @@ import java.time.Duration;
 public final class CheckPace {
   static final Duration GAP_MAX = Duration.ofSeconds(10);
 
+  private static final long UNKNOWN = -1;
+
   private final Ticker ticker;
 
-  // Guarded by this.
-  private boolean hasChecked;
-  private long checkedNanos;
-  private long gapNanos;
+  // Threads that check at once can only make the gap a little longer or shorter.
+  private volatile boolean hasChecked;
+  private volatile long checkedNanos;
+  private volatile long gapNanos = UNKNOWN;
 
   public CheckPace(Ticker ticker) {
     this.ticker = ticker;
   }
 
   /** The code has found that it still has its lock. */
-  public synchronized void checked() {
+  public void checked() {
     long now = ticker.nowNanos();
-    gapNanos = hasChecked ? Math.max(gapNanos, now - checkedNanos) : 0;
+    if (hasChecked && now - checkedNanos > gapNanos) {
+      gapNanos = now - checkedNanos;
+    }
     checkedNanos = now;
     hasChecked = true;
   }
 
-  /** The longest time between two checks, up to a limit. */
-  public synchronized Duration gap() {
-    return Duration.ofNanos(Math.min(gapNanos, GAP_MAX.toNanos()));
+  /** The longest time between two checks, up to a limit. After a single check, that limit. */
+  Duration gap() {
+    long gap = gapNanos;
+    if (gap == UNKNOWN) {
+      return hasChecked ? GAP_MAX : Duration.ZERO;
+    }
+    return Duration.ofNanos(Math.min(gap, GAP_MAX.toNanos()));
   }
 }

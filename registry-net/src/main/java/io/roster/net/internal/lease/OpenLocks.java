@@ -45,10 +45,10 @@ public final class OpenLocks {
 
   /** The program has asked whether the lease lives. */
   public void asked(boolean isAlive) {
-    if (isAlive) {
-      checks.checked();
-    } else {
+    if (!isAlive) {
       close();
+    } else if (!open.isEmpty()) {
+      checks.checked();
     }
   }
 
@@ -70,10 +70,11 @@ public final class OpenLocks {
 
   private void settle() {
     String reason = loss;
+    if (reason != null) {
+      open.values().forEach(holder -> holder.lose(reason, checks));
+    }
     if (isClosed || (reason != null && isFollowed)) {
       open.keySet().forEach(this::released);
-    } else if (reason != null) {
-      open.values().forEach(holder -> holder.lose(reason, checks));
     }
   }
 }

@@ -70,7 +70,7 @@ final class AppChecker {
                   lost.put(
                       name,
                       new Lost(
-                          name, owner.node(), round, keep.stream().anyMatch(name::startsWith)));
+                          name, owner.place(), round, keep.stream().anyMatch(name::startsWith)));
                 }
               });
     }

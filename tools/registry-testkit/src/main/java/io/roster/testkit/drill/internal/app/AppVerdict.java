@@ -137,7 +137,7 @@ public final class AppVerdict {
   private static JsonLine json(Owner loser) {
     return new JsonLine()
         .put("name", loser.name())
-        .put("node", loser.node())
+        .put("node", loser.place())
         .put("outcome", outcome(loser))
         .put("reason", AppReasons.explain(loser));
   }
@@ -256,7 +256,7 @@ public final class AppVerdict {
   private List<String> cells(Owner loser) {
     return List.of(
         loser.name(),
-        loser.node(),
+        loser.place(),
         loser.cause() == OwnerEnd.KEPT ? "-" : AppClock.text(Instant.ofEpochMilli(loser.untilMs())),
         outcome(loser),
         AppReasons.explain(loser));

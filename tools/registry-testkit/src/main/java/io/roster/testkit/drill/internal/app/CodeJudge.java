@@ -1,6 +1,7 @@
 package io.roster.testkit.drill.internal.app;
 
 import com.google.common.collect.ImmutableList;
+import io.roster.core.internal.holder.AppFrames;
 import io.roster.core.internal.holder.HolderEvent;
 import io.roster.core.internal.holder.HolderKind;
 import io.roster.testkit.drill.internal.app.AppJournals.Entry;
@@ -12,6 +13,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,6 +117,9 @@ final class CodeJudge implements RunLedger.Listener {
 
   private void add(HolderRun run, String mistake) {
     String alike = run.kind + run.code.replaceFirst(" (\\(|<).*", "") + run.stack.isEmpty();
+    if (run.kind == HolderKind.LEADER) {
+      alike += run.tokens.keySet(); // one class may have the code of several elections
+    }
     if (faults.containsKey(alike) || faults.size() < FINDINGS_MAX) {
       faults.computeIfAbsent(alike, _ -> new Finding(run, mistake)).count++;
     }
@@ -167,8 +172,18 @@ final class CodeJudge implements RunLedger.Listener {
     if (run.stack.isEmpty()) {
       return finding.mistake + more;
     }
-    List<String> frames = run.stack.lines().limit(FRAMES_SHOWN).map(it -> "  at " + it).toList();
+    List<String> all = run.stack.lines().toList();
+    // What it waits for, and the application's way there.
+    List<String> frames =
+        Stream.concat(all.stream().limit(1), all.stream().skip(1).filter(AppFrames::isApplication))
+            .toList();
+    frames = frames.subList(Math.max(0, frames.size() - FRAMES_SHOWN), frames.size());
     return "%s%s%s. %s\n%s"
-        .formatted(finding.mistake, beside, more, run.kind.remedy, String.join("\n", frames));
+        .formatted(
+            finding.mistake,
+            beside,
+            more,
+            run.kind.remedy,
+            "  at " + String.join("\n  at ", frames));
   }
 }

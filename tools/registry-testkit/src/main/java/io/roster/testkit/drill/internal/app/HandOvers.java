@@ -28,7 +28,9 @@ final class HandOvers {
     for (HolderRun run : runs) {
       boolean isStruck = struck.contains(run.jvm.place());
       boolean isCutOff = canGoOn ? isStruck : !isStruck || fault.kind().leavesRunning();
-      if (run.kind != HolderKind.PROCESS && run.lostAt == null && isCutOff) {
+      boolean isBrief = run.kind == HolderKind.LOCK && before.at().minus(run.since).toSeconds() < 1;
+      // The lock of a node is free within seconds, and nobody may want a brief one again.
+      if (run.kind != HolderKind.PROCESS && !isBrief && run.lostAt == null && isCutOff) {
         run.tokens.keySet().forEach(name -> holders.put(name, run));
       }
     }

@@ -10,6 +10,9 @@ final class Overlap {
   static final List<String> HEADER =
       List.of("two owners of", "from", "for", "stale (token)", "other (token)", "why");
 
+  /** A node that resumes learns of its losses long before this. */
+  private static final Duration AFTER_PAUSE_MAX = Duration.ofSeconds(15);
+
   enum Cause {
     ZOMBIE("zombie", "FAULT: the stale one did not stop"),
     PAUSE("pause", "allowed: the moment after a pause"),
@@ -75,7 +78,7 @@ final class Overlap {
   Cause cause(boolean hasQuorum) {
     if (stale.run.isFault(until) || (stale.run.lostAt == null && other.run.isFault(until))) {
       return Cause.ZOMBIE;
-    } else if (followsPause) {
+    } else if (followsPause && length().compareTo(AFTER_PAUSE_MAX) < 0) {
       return Cause.PAUSE;
     } else if (!hasQuorum) {
       return Cause.NO_QUORUM;

@@ -38,6 +38,8 @@ final class StaleWrites {
   /** The successor's JVM must have been watched for so long without such a write. */
   static final Duration SILENCE_MIN = Duration.ofSeconds(3);
 
+  private static final int MISSED_MIN = 3;
+
   /** The clock of the Flight Recorder differs a little from that of the journal. */
   private static final Duration CLOCK_ERROR = Duration.ofMillis(250);
 
@@ -161,7 +163,7 @@ final class StaleWrites {
       for (var next : byJvm.entrySet()) {
         if (stale.size() >= 2
             && !next.getKey().equals(former.getKey())
-            && hasWaited(next.getKey(), next.getValue().first(), former.getValue().first())
+            && hasWaited(next.getKey(), role, next.getValue().first(), former.getValue())
             && !next.getValue().subSet(stale.first().minus(MARGIN), stale.last()).isEmpty()) {
           Duration loss = Optional.ofNullable(own.losses.floor(stale.first())).orElseThrow();
           return Optional.of(
@@ -179,10 +181,16 @@ final class StaleWrites {
     return Optional.empty();
   }
 
-  /** Work that all nodes do from their start on is no owner's, whoever had a role just then. */
-  private boolean hasWaited(Jvm jvm, Duration first, Duration firstElsewhere) {
+  /**
+   * Whether the JVM lacked the role and stayed silent, while the same stack wrote several times
+   * elsewhere. Otherwise it may be a job of all nodes, whose first run fell into a role by chance.
+   */
+  private boolean hasWaited(
+      Jvm jvm, Map<Jvm, Tenures> role, Duration first, NavigableSet<Duration> elsewhere) {
     Duration since = watchedSince.getOrDefault(jvm, first);
+    Tenures own = role.getOrDefault(jvm, new Tenures());
     return first.minus(since).compareTo(SILENCE_MIN) >= 0
-        && first.minus(firstElsewhere).compareTo(SILENCE_MIN) >= 0;
+        && elsewhere.subSet(since, first).stream().filter(at -> !own.had(at, MARGIN)).count()
+            >= MISSED_MIN;
   }
 }

@@ -1,11 +1,13 @@
 package io.roster.testkit.drill.internal.app;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.roster.core.supervisor.ChildSpec;
 import io.roster.core.supervisor.Restart;
 import io.roster.core.supervisor.Supervisor;
+import io.roster.net.client.RosterClient;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.NodeOptions;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -199,6 +202,12 @@ class AppDrillIT {
           RosterNode.builder(args.length == 0 ? options : NodeOptions.loopback("own")).start();
       var one = ChildSpec.task("one", self -> self.receive()).withRestart(Restart.PERMANENT);
       node.system().start(Supervisor.oneForOne(one.named(node.names().via("one")).standingBy()));
+      Runnable stop =
+          () -> {
+            node.close();
+            System.err.println("stopped in order");
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(stop));
       Thread.currentThread().join();
     }
 
@@ -226,6 +235,56 @@ class AppDrillIT {
             "\"warnings\":[]",
             "longestWithoutOwnerMs");
     assertThat(code).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--nodes=3", "--no-quorum"})
+  void a_wrapped_main_survives_restarts_and_one_way_cuts(String mode) {
+    int code =
+        drill(
+            List.of(
+                nodeCommand(""),
+                mode,
+                "--faults=restart,one-way",
+                "--hold=1s",
+                "--keep=one",
+                "--strict",
+                "--recover-within=3m"));
+
+    assertThat(code).as("%s", out).isZero();
+    assertThat(out.toString())
+        .contains("restart a", "one-way a")
+        .containsPattern("\"failovers\":[1-9]");
+    assertThat(folder.resolve("logs/a.log")).content().contains("stopped in order");
+  }
+
+  /** A client whose leader goes on after its interrupt. */
+  static final class StubbornClient {
+    public static void main(String[] args) throws Exception {
+      var client = RosterClient.connect(requireNonNull(System.getenv("ROSTER_CONNECT")));
+      client.elect("jobs", Map.of(), _ -> new CompletableFuture<Boolean>().join());
+      Thread.currentThread().join();
+    }
+
+    private StubbornClient() {}
+  }
+
+  @Test
+  void the_zombie_of_a_client_fails_a_strict_drill_that_says_how_to_repeat_it() throws IOException {
+    int code =
+        drill(
+            ".standingBy()",
+            "--nodes=2 --faults=split --rounds=1 --strict --recover-within=3m --keep=jobs --",
+            "sh",
+            "-c",
+            "exec " + java(StubbornClient.class));
+
+    assertThat(out.toString())
+        .containsPattern("zombie: on client \\d+, the leader of jobs \\(token")
+        .contains(
+            "StubbornClient", "repeat it with: roster drill app --seed=1", "never had a failover");
+    assertThat(code).isOne();
+    assertThat(folder.resolve("logs/command.log")).content().contains("zombie: the leader of jobs");
   }
 
   @Test

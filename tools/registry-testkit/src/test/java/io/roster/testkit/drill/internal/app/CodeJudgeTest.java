@@ -210,6 +210,26 @@ class CodeJudgeTest {
   }
 
   @Test
+  void a_slow_job_of_all_nodes_is_no_fault_although_it_first_ran_under_their_locks() {
+    kind = HolderKind.LOCK;
+    for (String node : List.of("a", "b")) {
+      add(node, 0, RECORDS, 0, "");
+    }
+    for (int second = 5; second < 60; second += 5) {
+      String node = second % 10 == 5 ? "a" : "b";
+      if (second <= 15) {
+        add(node, second - 1, OWNS, second, "com.acme.App.run(App.java:3)");
+        loses(node, second + 0.5);
+        add(node, second + 1, ENDS, 0, "");
+      }
+      add(node, second, WRITES, 0, TASK);
+    }
+    judge.finish(at(60));
+
+    assertThat(findings.warnings()).isEmpty();
+  }
+
+  @Test
   void a_leader_that_always_returns_at_once_gets_a_note() {
     for (int i = 0; i < 3; i++) {
       owns("a", i, i);
