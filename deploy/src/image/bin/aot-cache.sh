@@ -6,6 +6,8 @@
 #   node_jars  the class path of a node, without wildcards
 #   collector  the user's collector, or nothing
 #   cache      the cache's file, or nothing. FILE.jars repeats the class path, FILE.sum has checksums, FILE.log a failure
+#
+# The archive also sets shared_cache, the file that "roster --train" makes for all users of the installation.
 
 # Prints the jars of the given folders as a class path. Java's own wildcard has no fixed order, which a cache needs.
 jars_in() {
@@ -37,8 +39,14 @@ cache_is_usable() {
     [ "$(sum_of_inputs && cksum <"$cache")" = "$(<"$cache.sum")" ]
 } 2>/dev/null
 
-# The JVM would report on standard output that it ignores a cache.
-add_cache_options() { options+=("-XX:AOTCache=$cache" '-Xlog:aot*=off,cds*=off'); }
+# add_cache_for COMMAND: all commands but "node" pass the cache on to the nodes that they start.
+add_cache_for() {
+  if [ "$1" = node ]; then
+    options+=("-XX:AOTCache=$cache" '-Xlog:aot*=off,cds*=off') # or the JVM would report on standard output that it ignores a cache
+  else
+    options+=("-Dnodes.classCache=$cache")
+  fi
+}
 
 # Creates the cache. The arguments go before each command, like nice. No setting of a real node reaches the training.
 train() (
@@ -88,17 +96,44 @@ train_in_background() {
   ) >/dev/null 2>&1 </dev/null
 }
 
+# For a command that waits for the cache.
+train_in_foreground() {
+  mkdir -p "${cache%/*}" 2>/dev/null && [ -w "${cache%/*}" ] || return 1
+  echo "roster: preparing fast starts of nodes in ${cache%/*} (under a minute, once)" >&2
+  train
+}
+
+# The command "roster --train".
+train_on_request() {
+  if [ -n "${shared_cache:-}" ] && [ -w "${shared_cache%/*}" ]; then cache=$shared_cache; fi
+  if [ -n "$cache" ] && ! cache_is_wanted; then
+    echo "roster: ROSTER_AOT or a JVM option turns the AOT cache off" >&2
+  elif cache_is_usable || train_in_foreground; then
+    echo "nodes start from $cache"
+  else
+    if [ -e "$cache.log" ]; then
+      echo "roster: the training has failed; see $cache.log" >&2
+    else
+      echo "roster: expected a writable folder for the AOT cache, got: '${cache%/*}'. Set XDG_CACHE_HOME." >&2
+    fi
+    return 1
+  fi
+}
+
+# Prefers the installation's cache to the user's.
+find_cache() {
+  local own=$cache
+  cache=${shared_cache:-}
+  cache_is_usable || { cache=$own && cache_is_usable; }
+}
+
 # Adds to the array "options" what the command in the arguments needs to start its nodes from the cache.
 use_cache() {
-  [[ " $* " != *" --help "* && " $* " != *" -h "* && " $* " != " node"*" --check"[\ =]* ]] && cache_is_wanted || return 0
-  if ! cache_is_usable; then
+  [[ " $* " != *" --help "* && " $* " != *" -h "* && " $* " != " node"*" --check"[\ =]* ]] || return 0
+  if ! find_cache; then
     case "$1 ${2:-}" in
-      # These measure nodes that start under load, and a training beside them would disturb that.
-      'drill workers' | 'drill bank' | 'bench workers' | 'bench names')
-        mkdir -p "${cache%/*}" 2>/dev/null && [ -w "${cache%/*}" ] || return 0
-        echo "roster: preparing fast starts of nodes in ${cache%/*} (about 30 s, once)" >&2
-        train || return 0
-        ;;
+      # These measure nodes that start and restart, and a training beside them would disturb that.
+      'drill '[a-z]* | 'bench workers' | 'bench names') cache_is_wanted && train_in_foreground || return 0 ;;
       drill* | bench*) return 0 ;;
       *)
         train_in_background
@@ -106,19 +141,5 @@ use_cache() {
         ;;
     esac
   fi
-  case $1 in
-    node) add_cache_options ;;
-    cluster) add_cache_to_node_args ;;
-    *) options+=("-Dnodes.classCache=$cache") ;;
-  esac
+  add_cache_for "$1"
 }
-
-# Points the command "cluster" to a copy of the file $node_args that also names the cache.
-add_cache_to_node_args() {
-  local quoted
-  quoted=$(sed 's/[\\"]/\\&/g' <<<"$cache")
-  if { cat "$node_args" && printf '\n"-XX:AOTCache=%s"\n-Xlog:aot*=off,cds*=off\n' "$quoted"; } >"$cache.args.$$" &&
-    mv -f "$cache.args.$$" "$cache.args"; then
-    options+=("-Droster.node.args=$cache.args")
-  fi
-} 2>/dev/null

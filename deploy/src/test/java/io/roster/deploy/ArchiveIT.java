@@ -123,9 +123,43 @@ class ArchiveIT {
     assertThat(archive.run(environment, "node").out()).contains("-XX:AOTCache=" + cache);
     assertThat(archive.run(environment, "node --check").out()).doesNotContain("AOTCache");
     assertThat(archive.run(environment, "demo").out()).contains("-Dnodes.classCache=" + cache);
-    assertThat(lastValue(archive.run(environment, "cluster").out(), "-Droster.node.args="))
-        .content()
-        .contains("-Xmx512m", "\"-XX:AOTCache=" + cache + "\"");
+    assertThat(archive.run(environment, "cluster").out()).contains("-Dnodes.classCache=" + cache);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drill app", "drill fleet", "drill partition"})
+  void every_drill_creates_a_missing_cache_first(String drill) throws Exception {
+    assertThat(archive.run(fakeJava(), drill).out()).contains("-Dnodes.classCache=");
+  }
+
+  @Test
+  void a_training_on_request_serves_all_users_until_it_is_stale() throws Exception {
+    var environment = new HashMap<>(fakeJava());
+    Path shared = archive.home().resolve("node.aot");
+    Program.run("chmod", "u+w", archive.home().toString());
+    var training = archive.command("--train");
+    training.environment().putAll(environment);
+
+    assertThat(training.start().waitFor()).isZero();
+
+    environment.put("HOME", Files.createDirectory(archive.work().resolve("other")).toString());
+    assertThat(archive.run(environment, "node").out()).contains("-XX:AOTCache=" + shared);
+    assertThat(archive.run(environment, "--train").out()).contains(shared.toString());
+    Files.writeString(archive.work().resolve("jdk/release"), "new");
+    assertThat(train(environment)).startsWith(archive.work().resolve("other"));
+  }
+
+  @Test
+  void a_training_on_request_that_fails_says_so() throws Exception {
+    var environment = fakeJava();
+    Files.writeString(archive.work().resolve("jdk/bin/java"), "#!/bin/sh\nexit 1\n");
+    var training = archive.command("--train");
+    training.environment().putAll(environment);
+
+    var process = training.start();
+
+    assertThat(process.errorReader().lines()).anyMatch(it -> it.contains("training has failed"));
+    assertThat(process.waitFor()).isOne();
   }
 
   @ParameterizedTest

@@ -65,7 +65,7 @@ final class NodeJvm implements AutoCloseable {
     // From .ci/class-cache. The class path must begin with the jars of the cache.
     String cache = System.getProperty("nodes.classCache", "");
     if (!cache.isEmpty()) {
-      jvm.options(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off"));
+      jvm.options(ChildJvm.cacheOptions(cache));
       classPath = read(Path.of(cache + ".jars")).strip() + File.pathSeparator + classPath;
     }
     var out = Files.createTempFile(folder, "jvm", ".out");

@@ -8,12 +8,16 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.http.internal.HttpToken.Verb;
+import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
 import io.roster.worker.RosterModule;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,12 +30,14 @@ import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
  * The run from which the launchers record an AOT cache: nodes join and leave among registrations
- * and calls. They use free ports on loopback and random secrets, so they meet no other program.
+ * and calls, and two voters serve leases and HTTP. They use free ports on loopback and random
+ * secrets, so they meet no other program.
  */
 final class Training {
 
@@ -43,6 +49,17 @@ final class Training {
           "io.roster.(sql|node.fleet|core.signal|proto.signals|proto.identity).*"
               + "|org.postgresql.(core|core.v3|hostchooser|jdbc|util)"
               + "|com.zaxxer.hikari.pool");
+
+  private static final Pattern LEASE = Pattern.compile("\"lease\":\"([^\"]+)\"");
+  private static final List<String> HTTP_REQUESTS =
+      List.of(
+          "GET /v1/names/http",
+          "GET /v1/names/http?consistent=true",
+          "GET /v1/names?prefix=h",
+          "PUT /v1/locks/lock",
+          "PUT /v1/lease",
+          "DELETE /v1/names/http",
+          "DELETE /v1/lease");
 
   private static final WorkerType<Notes, Message, String> PLAIN =
       WorkerType.perId("plain", Notebook.class, _ -> new Notebook());
@@ -111,6 +128,7 @@ final class Training {
       String store = "jdbc:sqlite:" + folder.resolve("store.db");
       joinAndLeave(options("c").withStore(store), options("d").withStore(store));
     }
+    vote(options("v").withQuorum("v", "w"), options("w").withQuorum("v", "w"));
     loadUnusedClasses();
     runNodeCommand();
   }
@@ -137,7 +155,7 @@ final class Training {
   private void joinAndLeave(NodeOptions one, NodeOptions other) throws Exception {
     try (var first = start(one)) {
       use(first);
-      try (var second = start(other.withSeeds(List.of(HostPort.of(first.gossipAddress()))))) {
+      try (var second = start(joining(other, first))) {
         use(second);
         var leave = CompletableFuture.runAsync(first::close);
         while (!leave.isDone()) {
@@ -147,26 +165,89 @@ final class Training {
     }
   }
 
+  /** The voters have no workers, because the first to leave takes the quorum with it. */
+  private void vote(NodeOptions one, NodeOptions other) throws Exception {
+    Path tokens = folder.resolve("http-tokens.jsonl");
+    var verbs = List.of(Verb.FIND, Verb.REGISTER, Verb.LOCK);
+    String token = HttpTokens.issue(tokens, "training", verbs, List.of("*"), List.of());
+    var withHttp = one.withHttp(InetAddress.getLoopbackAddress(), 0, tokens);
+    try (var first = RosterNode.builder(withHttp).start();
+        var second = RosterNode.builder(joining(other, first)).start()) {
+      for (var voter : List.of(first, second)) {
+        awaitReady(voter);
+        useNames(voter);
+      }
+      useHttp(first.httpAddress().orElseThrow(), token);
+    }
+  }
+
+  private static NodeOptions joining(NodeOptions options, RosterNode seed) {
+    return options.withSeeds(List.of(HostPort.of(seed.gossipAddress())));
+  }
+
   private static RosterNode start(NodeOptions options) throws Exception {
-    var node = RosterNode.start(options, MODULE);
+    var node = RosterNode.builder(options).module(MODULE).start();
+    awaitReady(node);
+    return node;
+  }
+
+  private static void awaitReady(RosterNode node) throws InterruptedException {
     if (!node.awaitReady(WAIT)) {
       throw new IllegalStateException(node.view().readiness().failing());
     }
-    return node;
   }
 
   private void use(RosterNode node) throws IOException {
     call(node);
+    try (var client = connect(node)) {
+      for (int i = 0; i < IDS; i++) {
+        var worker = client.worker(i % 2 == 0 ? PLAIN : ONCE, "id-" + i);
+        var _ = worker.<Notes>call(reply -> new Note("client", reply), WAIT);
+      }
+    }
+    useNames(node);
+  }
+
+  private void useNames(RosterNode node) throws IOException {
     var owner = node.system().spawn(self -> self.receive(String.class));
     for (int i = 0; i < IDS; i++) {
       var _ = node.names().register(node.id() + "/" + i, owner);
     }
     var _ = node.names().unregister(node.id() + "/0", owner);
-    useClient(node);
-    try (var probe = new Socket(node.adminAddress().getAddress(), node.adminAddress().getPort())) {
-      String request = "GET /health/ready HTTP/1.0\r\nHost: localhost\r\n\r\n";
-      probe.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-      var _ = probe.getInputStream().readAllBytes();
+    try (var client = connect(node);
+        var lease = client.lease(Duration.ofSeconds(30))) {
+      for (int i = 0; i < IDS; i++) {
+        var _ = lease.register("client/" + i, Map.of("key", "value"));
+      }
+      var _ = lease.lock("client/lock", Duration.ZERO);
+      var _ = client.names("client/");
+    }
+    var _ = request(node.adminAddress(), "GET /health/ready", "", "");
+  }
+
+  private static void useHttp(InetSocketAddress port, String token) throws IOException {
+    String headers = "Authorization: Bearer " + token + "\r\n";
+    String reply = request(port, "POST /v1/lease?ttlMs=30000", headers, "");
+    Matcher lease = LEASE.matcher(reply);
+    if (!lease.find()) {
+      throw new IllegalStateException("expected a lease, got: " + reply);
+    }
+    headers += "Roster-Lease: " + lease.group(1) + "\r\n";
+    var _ = request(port, "PUT /v1/names/http", headers, "{\"metadata\":{\"key\":\"value\"}}");
+    for (String line : HTTP_REQUESTS) {
+      var _ = request(port, line, headers, "");
+    }
+  }
+
+  /** A socket, because the classes of an HTTP client would only make the cache larger. */
+  private static String request(InetSocketAddress port, String line, String headers, String body)
+      throws IOException {
+    try (var socket = new Socket(port.getAddress(), port.getPort())) {
+      String request =
+          "%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: %d\r\n%s\r\n%s"
+              .formatted(line, body.length(), headers, body);
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
@@ -180,20 +261,11 @@ final class Training {
     calls.forEach(CompletableFuture::join);
   }
 
-  private void useClient(RosterNode node) {
-    try (var client =
-            RosterClient.builder(node.options().cluster(), clientSecret)
-                .addresses(HostPort.of(node.linkAddress()).toString())
-                .module(MODULE)
-                .connect();
-        var lease = client.lease(Duration.ofSeconds(30))) {
-      for (int i = 0; i < IDS; i++) {
-        var worker = client.worker(i % 2 == 0 ? PLAIN : ONCE, "id-" + i);
-        var _ = worker.<Notes>call(reply -> new Note("client", reply), WAIT);
-        var _ = lease.register("client/" + i, Map.of("key", "value"));
-      }
-      var _ = client.names("client/");
-    }
+  private RosterClient connect(RosterNode node) {
+    return RosterClient.builder(node.options().cluster(), clientSecret)
+        .addresses(HostPort.of(node.linkAddress()).toString())
+        .module(MODULE)
+        .connect();
   }
 
   /** Returns when the node has printed that it is ready. It runs until the JVM exits. */

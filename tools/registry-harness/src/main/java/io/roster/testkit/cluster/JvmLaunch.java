@@ -57,7 +57,9 @@ public record JvmLaunch(
     try {
       String jars = Files.readString(Path.of(cache + ".jars")).strip();
       String classPath = jars + File.pathSeparator + System.getProperty("java.class.path");
-      return List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off", "-cp", classPath);
+      var options = new ArrayList<>(ChildJvm.cacheOptions(cache));
+      options.addAll(List.of("-cp", classPath));
+      return List.copyOf(options);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the list of jars of " + cache, e);
     }

@@ -34,6 +34,11 @@ public final class ChildJvm {
     return this;
   }
 
+  /** Starts a JVM from an AOT cache, and keeps it silent if it has to ignore that. */
+  public static List<String> cacheOptions(String file) {
+    return List.of("-XX:AOTCache=" + file, "-Xlog:aot*=off,cds*=off");
+  }
+
   public ChildJvm classPath(String path) {
     classPath = path;
     return this;

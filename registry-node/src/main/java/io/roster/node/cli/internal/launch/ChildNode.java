@@ -46,6 +46,9 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
   /** They set this to the options that depend on the machine and on the modules. */
   private static final String NODE_OPTIONS = "roster.node.options";
 
+  /** They set this to the AOT cache, if it fits this JVM's class path. */
+  private static final String CLASS_CACHE = "nodes.classCache";
+
   private static final Splitter WORDS = Splitter.on(CharMatcher.whitespace()).omitEmptyStrings();
   private static final String ERROR = "roster: ";
   private static final int LAST_LINES = 10;
@@ -77,12 +80,14 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
 
   static ChildNode start(String jvmOption, List<String> flags, Path log) throws IOException {
     String file = System.getProperty(NODE_ARGS, "");
+    String cache = System.getProperty(CLASS_CACHE, "");
     var jvm =
         new ChildJvm()
             // Module options and properties. This JVM's collector and caches would not suit a node.
             .inherit("--", "-D")
             .options(WORDS.splitToList(System.getProperty(NODE_OPTIONS, "")))
             .options(List.of(file.isEmpty() ? "-Xmx512m" : "@" + file))
+            .options(cache.isEmpty() ? List.of() : ChildJvm.cacheOptions(cache))
             .usersCollector()
             .options(WORDS.splitToList(System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "")))
             .options(List.of(jvmOption))
