@@ -130,7 +130,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
                 && (!fleet.types().isEmpty()
                     || fleet.admin().memoryStatus().filter(it -> it.bytes() > 0).isPresent());
     arbiter.whenStarted(it -> it.follow(SickNodes.of(system), holdsStates));
-    arbiter.whenStarted(it -> it.looking(fleet.admin().side()::hasStrangers));
+    arbiter.whenStarted(
+        it -> it.looking(() -> fleet.admin().side().hasStrangers() || arbiter.awaitsOffers()));
     arbiter.startIfNeeded(); // the modules have registered their worker types
     if (mayVote) {
       gossip.subscribe(_ -> arbiter.review());

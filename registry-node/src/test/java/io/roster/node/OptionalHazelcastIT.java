@@ -127,6 +127,14 @@ class OptionalHazelcastIT {
   }
 
   @Test
+  void the_drain_of_a_node_without_hazelcast_waits_for_no_store() {
+    RosterNode voter = start(sole("a").withDrainTimeout(Duration.ofHours(1)));
+    awaitReady();
+
+    assertThat(voter.fleet().drain()).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
   void workers_are_deployed_later_and_outlast_a_restart_of_all_nodes_without_their_type()
       throws Exception {
     List.of("a", "b", "c").forEach(it -> start(ofThree(it)));
@@ -175,7 +183,7 @@ class OptionalHazelcastIT {
       RosterNode other = start(sole("b"), WORKERS);
       await().atMost(TIMEOUT).until(() -> !voter.hasAllCopies());
 
-      assertThat(voter.view().readiness().failing()).isEmpty();
+      assertThat(voter.view().readiness().failing()).doesNotContain("Hazelcast");
       await()
           .atMost(TIMEOUT)
           .until(

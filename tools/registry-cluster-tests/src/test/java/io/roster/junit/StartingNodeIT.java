@@ -86,6 +86,9 @@ class StartingNodeIT {
     nodes.add(b);
 
     assertThat(b.names().count("")).isEqualTo(30_001);
+    assertThat(b.membership().self().metadata().arbiterAddress().isPresent())
+        .as("it runs Hazelcast, although its workers are in a database")
+        .isEqualTo(mode == Mode.DEFAULT);
   }
 
   @ModeTest(onlyWithVoters = Difference.FULL_RESTART)

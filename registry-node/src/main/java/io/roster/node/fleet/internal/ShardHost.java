@@ -51,6 +51,11 @@ record ShardHost(ShardAssembly base, Supplier<DeliveryAssembly> delivery)
   }
 
   @Override
+  public boolean isStoreStarted() {
+    return base.memory.isEmpty() || base.partitions.demand().isStarted();
+  }
+
+  @Override
   public List<Ownership> readHeaders(WorkerStore from) throws StoreException {
     return base.holds.readHeaders(from);
   }

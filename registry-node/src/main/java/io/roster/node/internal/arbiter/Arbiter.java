@@ -177,6 +177,17 @@ public final class Arbiter implements StoreDemand, AutoCloseable {
     }
   }
 
+  /**
+   * Whether a node has yet to follow the demand. It may turn out to be the founder, and two
+   * founders would have to merge.
+   */
+  public boolean awaitsOffers() {
+    return hasVoters
+        && membership.members().stream()
+            .filter(it -> it.isUp() && !it.metadata().leaving())
+            .anyMatch(it -> it.metadata().arbiterAddress().isEmpty());
+  }
+
   private void keepStarting() {
     while (true) {
       try {
@@ -195,6 +206,11 @@ public final class Arbiter implements StoreDemand, AutoCloseable {
         started.complete(starter.start());
       }
     }
+  }
+
+  @Override
+  public boolean isStarted() {
+    return started.isDone();
   }
 
   @Override

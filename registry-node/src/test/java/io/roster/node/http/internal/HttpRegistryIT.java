@@ -395,6 +395,21 @@ class HttpRegistryIT {
   }
 
   @Test
+  void names_are_served_before_the_node_reaches_its_workers_but_messages_are_not()
+      throws Exception {
+    try (var port = startingPort(Duration.ZERO, "a")) {
+      port.serveWhen(() -> true, () -> false);
+      var verbs = List.of(Verb.FIND, Verb.CALL, Verb.CAST);
+      var early =
+          new PortUser(
+              client, "http://" + HostPort.of(port.address()), userOf("early", verbs).headers());
+
+      assertThat(early.send("GET /v1/names").status()).isEqualTo(200);
+      early.send("POST /v1/names/early/Add", "{}").isRefusal(503, "unavailable");
+    }
+  }
+
+  @Test
   void a_node_that_has_just_started_gives_prometheus_no_list() throws Exception {
     try (var port = startingPort(Duration.ofHours(1))) {
       port.serveWhen(() -> true, () -> true);

@@ -106,7 +106,8 @@ final class DirectorySync {
         waiting.isEmpty()
             ? Math.max(READ_NANOS, READ_NANOS_PER_NODE * host.side().nodes().size())
             : READ_SOON_NANOS;
-    if (!directory.isReading() && (isReadDue || now - readNanos >= readAfter)) {
+    boolean isDue = isReadDue || now - readNanos >= readAfter;
+    if (isDue && !directory.isReading() && host.isStoreStarted()) {
       isReadDue = false;
       // The router may have missed their announcements. Sharing makes each owner repeat them.
       waiting.forEach(shard -> directory.find(shard).ifPresent(toShare::add));

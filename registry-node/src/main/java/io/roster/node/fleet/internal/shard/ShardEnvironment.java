@@ -37,6 +37,11 @@ public interface ShardEnvironment extends Shard.Host {
     return false;
   }
 
+  /** Until then, a request to the store would be repeated without end. */
+  default boolean isStoreStarted() {
+    return true;
+  }
+
   /** The exception: this blocks, on a thread of the store. */
   default List<Ownership> readHeaders(WorkerStore store) throws StoreException {
     return store.headers();

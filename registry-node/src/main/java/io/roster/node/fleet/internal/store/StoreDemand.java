@@ -20,6 +20,10 @@ public interface StoreDemand {
   /** Makes all nodes run the store for as long as this one is up. Does not block. */
   default void require() {}
 
-  /** Waits until the store has been started. It may not have joined the other nodes yet. */
+  /** Whether the store has been started. It may not have joined the other nodes yet. */
+  default boolean isStarted() {
+    return true;
+  }
+
   default void awaitStart() throws InterruptedException {}
 }
