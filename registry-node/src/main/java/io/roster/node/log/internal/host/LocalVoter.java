@@ -23,7 +23,6 @@ import org.slf4j.Logger;
  */
 final class LocalVoter {
   private static final Logger LOG = Loggers.of(LogPart.class);
-  private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration BUSY_PERIOD = Duration.ofMillis(100);
 
   private final VoterContext context;
@@ -124,7 +123,7 @@ final class LocalVoter {
 
   private void tick(LogVoter voter) {
     if (!voter.isClosed()) {
-      context.scheduler().after(TICK, () -> tick(voter));
+      context.scheduler().after(LogVoter.TICK, () -> tick(voter));
       voter.tick();
     }
   }

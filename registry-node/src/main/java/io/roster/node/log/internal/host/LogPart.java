@@ -295,6 +295,9 @@ public final class LogPart {
   private void send(NodeName to, LogMessage message) {
     if (to.equals(context.self().name())) {
       deliver(context.self(), message, message instanceof Batch batch ? batch.bytes() : 0);
+    } else if (message instanceof Ping && VoterFrame.isReadBy(to, transport)) {
+      // It shares a packet with the status that follows.
+      var _ = transport.sendWithNext(to, new Frame(Feature.NAMES, LogCodec.encode(message)));
     } else {
       transmit(to, LogCodec.encode(message));
     }

@@ -120,9 +120,10 @@ public final class LogClient implements ReplicatedLog {
     switch (message) {
       case Changes changes when changes.log() == followedLog() -> apply(from.name(), changes);
       case Status voter -> {
-        present.heard(from.name(), voter);
         voter.progress().ifPresent(it -> witnessed.merge(from.name(), it, Progress::then));
-        chooseSource();
+        if (present.heard(from.name(), voter)) {
+          chooseSource();
+        }
       }
       case Busy _ -> present.keep(from.name());
       case Behind() when download == null && source != null && source.name.equals(from.name()) ->

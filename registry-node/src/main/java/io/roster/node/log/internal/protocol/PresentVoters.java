@@ -37,9 +37,10 @@ public final class PresentVoters {
     clock = PauseDetector.awakeClock(base);
   }
 
-  public void heard(NodeName voter, Status status) {
-    statuses.put(voter, status);
+  /** Returns false if it only repeats that voter's last status. */
+  public boolean heard(NodeName voter, Status status) {
     heardAt.put(voter, clock.nowNanos());
+    return !status.equals(statuses.put(voter, status));
   }
 
   /** Counts as a repeat of the last status. */

@@ -27,6 +27,9 @@ import org.slf4j.Logger;
  * state that differs from the majority's stops it until an operator replaces its folder.
  */
 public final class LogVoter {
+  /** How often the host calls {@link #tick}. */
+  public static final Duration TICK = Duration.ofMillis(50);
+
   private static final Logger LOG = Loggers.of(LogVoter.class);
   private static final long REOPEN_NANOS = 2_000_000_000L;
 
@@ -112,13 +115,13 @@ public final class LogVoter {
           if (open.isEmpty() && fatal.isEmpty() && now - failedNanos >= REOPEN_NANOS) {
             openStore();
           }
-          open.ifPresent(OpenVoter::declareSynced);
+          open.ifPresent(OpenVoter::tick);
           present.forgetSilent();
           review();
           if (now - repeatedNanos >= PresentVoters.STATUS_PERIOD_NANOS) {
             repeatedNanos = now;
-            announce();
             distances.ping(present.known.voters(), watch.lastSyncNanos(), givesWay());
+            announce(); // The pings wait for it.
             open.ifPresent(it -> it.founder.repeat());
           }
         });
@@ -129,8 +132,9 @@ public final class LogVoter {
       present.keep(from.name());
     }
     if (message instanceof Status status) {
-      present.heard(from.name(), status);
-      turn(this::review);
+      if (present.heard(from.name(), status)) {
+        turn(this::review);
+      }
     } else {
       turn(() -> open.ifPresent(it -> it.receive(from, message)));
     }

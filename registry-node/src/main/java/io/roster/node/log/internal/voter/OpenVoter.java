@@ -49,7 +49,8 @@ final class OpenVoter {
     founder.receive(from, message);
   }
 
-  void declareSynced() {
+  void tick() {
+    raft.ifPresent(RaftHost::tick);
     store.declareSynced();
   }
 

@@ -184,6 +184,10 @@ final class RaftHost {
     }
   }
 
+  void tick() {
+    timing.takeDueHeartbeat().ifPresent(this::run);
+  }
+
   void linkDown(NodeName peer) {
     if (leader().equals(Optional.of(peer))) {
       timing.skipTimeout();

@@ -2,6 +2,7 @@ package io.roster.node.log.internal.voter;
 
 import io.microraft.RaftConfig;
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.machine.Scheduler;
@@ -9,6 +10,7 @@ import io.roster.core.time.Ticker;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,9 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
   /** Longer timeouts let disks commit whose syncs take up to a second. */
   private static final int STRETCH = 3;
 
+  /** Half of a voter's tick, so that a heartbeat takes the tick that is nearest to its time. */
+  private static final long EARLY_NANOS = LogVoter.TICK.toNanos() / 2;
+
   private final Scheduler scheduler;
   private final Ticker clock;
   private final Executor turn;
@@ -33,6 +38,11 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
   private long tripNanos;
   private int stretch = 1;
   private int candidacies;
+
+  /** The library's periodic task, which sends heartbeats and checks for those of the leader. */
+  private Optional<Runnable> heartbeat = Optional.empty();
+
+  private long heartbeatNanos;
 
   /** Deferred tasks run through {@code turn}. */
   RaftTiming(Scheduler scheduler, Executor turn) {
@@ -76,6 +86,14 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
     tripNanos = nanos < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS) / SCALE ? nanos : 0;
   }
 
+  /** Heartbeats have no timer of their own, which would wake an idle voter once more. */
+  Optional<Runnable> takeDueHeartbeat() {
+    Optional<Runnable> due =
+        heartbeat.filter(_ -> scheduler.nowNanos() >= heartbeatNanos - EARLY_NANOS);
+    due.ifPresent(_ -> heartbeat = Optional.empty());
+    return due;
+  }
+
   void leaderKnown() {
     candidacies = 0;
   }
@@ -102,6 +120,11 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
     long nanos = unit.toNanos(delay) / SCALE;
+    if (task instanceof HeartbeatTask) {
+      heartbeat = Optional.of(task);
+      heartbeatNanos = scheduler.nowNanos() + nanos;
+      return;
+    }
     if (task instanceof LeaderElectionTimeoutTask) {
       // A vote takes a round trip and two syncs. With a fixed timeout, slow disks elect nobody.
       nanos = tripNanos + nanos * (stretch << Math.min(candidacies++, 3));
