@@ -207,6 +207,7 @@ class OptionalHazelcastIT {
     await().atMost(TIMEOUT).until(() -> Handover.of(node("a").system()).logVersion().isPresent());
     restart(sole("b"));
     assertThat(withHazelcast()).containsExactly("a");
+    assertThat(get(node("a"), "/metrics")).contains("roster_memory_store_copies{node=\"a\"} NaN");
     restart(sole("a"));
 
     assertThat(withHazelcast()).isEmpty();

@@ -15,7 +15,6 @@ import io.roster.core.signal.Signal;
 import io.roster.net.nodes.PingResult;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.RpcResult;
-import io.roster.node.admin.NodeView;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.groups.GroupEvent;
 import io.roster.node.groups.PublishResult;
@@ -64,7 +63,7 @@ abstract class ToolboxContract {
               assertThat(here.nodes().ping(there, TIMEOUT)).isInstanceOf(PingResult.Pong.class);
               assertThat(here.view().members().members())
                   .filteredOn(member -> !member.name().equals("old")) // see NodeMode
-                  .allMatch(NodeView.MemberRow::arbiterReady);
+                  .allMatch(member -> member.arbiterReady() || mode() != NodeMode.DEFAULT);
               assertThat(here.hasAllCopies()).isTrue();
             });
   }

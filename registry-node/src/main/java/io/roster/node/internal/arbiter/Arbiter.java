@@ -107,6 +107,11 @@ public final class Arbiter implements StoreDemand, AutoCloseable {
     return member().map(HazelcastArbiter::hasAllCopies).orElseGet(() -> !isNeeded());
   }
 
+  /** A member that is no longer needed has too few peers, and nothing to lose. */
+  public Optional<Integer> fewestCopies() {
+    return member().filter(_ -> isNeeded()).flatMap(HazelcastArbiter::fewestCopies);
+  }
+
   // The demand
 
   /** Whether names or workers depend on Hazelcast at this moment. */

@@ -23,7 +23,6 @@ import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.FleetAdmin;
 import io.roster.node.fleet.internal.side.Standing;
-import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoreHealth;
@@ -152,13 +151,7 @@ public final class NodeMetrics implements AutoCloseable {
       gauge(
           "roster.memory.store.copies",
           "Copies of the partition that has the fewest",
-          () ->
-              parts
-                  .arbiter()
-                  .member()
-                  .flatMap(HazelcastArbiter::fewestCopies)
-                  .map(Integer::doubleValue)
-                  .orElse(Double.NaN));
+          () -> parts.arbiter().fewestCopies().map(Integer::doubleValue).orElse(Double.NaN));
     }
     gauge(
         "roster.kept.states",
