@@ -10,6 +10,7 @@ import com.google.common.base.Stopwatch;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.holder.StaleCode;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -35,6 +36,7 @@ import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -612,6 +614,40 @@ class LeaseTest {
             it -> assertThat(it.frames()).anyMatch(at -> at.contains("StubbornLeader.lead")));
     leader.mayReturn.complete(true);
     await().atMost(WAIT).until(() -> calls.zombies.count() == 0);
+    election.close();
+  }
+
+  @Test
+  void a_deposed_leader_that_waits_in_a_close_is_no_zombie() {
+    var inner = new StubbornLeader();
+    Election other = elect(inner);
+    var outer = new CompletableFuture<Thread>();
+    Election election =
+        registry()
+            .elect(
+                "y",
+                Map.of(),
+                Duration.ofSeconds(10),
+                _ -> {
+                  outer.complete(Thread.currentThread());
+                  try {
+                    new CountDownLatch(1).await();
+                  } finally {
+                    other.close();
+                  }
+                });
+    assertThat(outer).succeedsWithin(WAIT);
+    replies.put(Renew.class, completedFuture(LOST));
+    replies.put(RenewAll.class, completedFuture(LOST));
+    advance(9);
+    await()
+        .atMost(WAIT)
+        .until(() -> Arrays.toString(outer.join().getStackTrace()).contains("Election.close"));
+
+    advance(5);
+
+    assertThat(calls.zombies.list(9)).map(StaleCode::names).containsExactly("x (token 7)");
+    inner.mayReturn.complete(true);
     election.close();
   }
 

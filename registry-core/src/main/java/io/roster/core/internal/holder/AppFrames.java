@@ -4,11 +4,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tells the frames of an application from those of the JDK, of Roster and of its libraries. */
+/** Tells the frames of an application from those of the JDK, of Roster and of common libraries. */
 public final class AppFrames {
   private static final Pattern NOT_THE_APPLICATION =
       Pattern.compile(
-          "(javax?|jdk|sun|com\\.(sun|google|hazelcast)|io\\.(netty|microraft)"
+          "(javax?|jakarta|jdk|sun|kotlin|picocli|ch\\.qos|com\\.(sun|google|hazelcast|zaxxer)"
+              + "|io\\.(netty|microraft|micrometer)"
+              + "|org\\.(slf4j|springframework|postgresql|sqlite|hibernate|eclipse\\.jetty)"
+              + "|org\\.apache\\.(catalina|coyote|tomcat|logging)"
               + "|io\\.roster\\.(core|net|node|worker|sql|spring|junit))\\..*"
               // Generated classes have other names in each JVM.
               + "|.*\\$\\$.*");

@@ -101,12 +101,20 @@ public final class Holder {
             "never noticed that its lease had ended: the thread that took the lock had exited without unlocking");
       }
       end();
+    } else if (zombie.get().stack().stream().anyMatch(Holder::isClosing)) {
+      var unused = watch.timers.after(GRACE, () -> onGraceOver(report));
     } else if (linger(zombie.get())) {
       report.accept(zombie.get());
       if (kind == HolderKind.LOCK || kind == HolderKind.LEASE_LOCK) {
         endWithThread();
       }
     }
+  }
+
+  /** Code that cleans up as it should can wait there for two seconds while no node replies. */
+  private static boolean isClosing(StackTraceElement frame) {
+    return frame.getClassName().startsWith("io.roster.net.client.")
+        && frame.getMethodName().equals("close");
   }
 
   private synchronized boolean linger(StaleCode zombie) {

@@ -50,7 +50,7 @@ final class WriteRecorder {
 
   /** Does not return while the JVM runs. */
   void run(Path folder) throws JMException {
-    keepFilesIn(folder);
+    configure(folder);
     try (var stream = new RecordingStream()) {
       for (String event : List.of("jdk.FileWrite", "jdk.SocketWrite")) {
         stream.enable(event).withStackTrace().withThreshold(Duration.ZERO).with("throttle", "off");
@@ -64,13 +64,15 @@ final class WriteRecorder {
     }
   }
 
-  /** A JVM that is killed cannot delete them. */
-  private static void keepFilesIn(Path folder) throws JMException {
+  /** A JVM that is killed cannot delete its files, and a framework fills the usual 64 frames. */
+  private static void configure(Path folder) throws JMException {
     ManagementFactory.getPlatformMBeanServer()
         .invoke(
             new ObjectName("com.sun.management:type=DiagnosticCommand"),
             "jfrConfigure",
-            new Object[] {new String[] {"repositorypath=\"" + folder.resolve("jfr") + "\""}},
+            new Object[] {
+              new String[] {"repositorypath=\"" + folder.resolve("jfr") + "\"", "stackdepth=256"}
+            },
             new String[] {String[].class.getName()});
   }
 

@@ -2,6 +2,9 @@
 const theme = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : null;
 
 const colors = { "peer down": "firebrick", "peer up": "seagreen", granted: "gray", lost: "orange", released: "steelblue", "no owner": "firebrick" };
+// Among spans, red and orange mean trouble.
+const calm = ["steelblue", "seagreen", "mediumpurple", "darkturquoise", "olive", "slategray", "navy", "tan", "teal"];
+const spanColor = (name, i) => colors[name] ?? (name.endsWith("(zombie)") ? "darkorange" : calm[i % calm.length]);
 
 function axis({ name, scale }, nameGap) {
   const axisLabel = { interval: 0 };
@@ -67,7 +70,7 @@ function draw(element, chart) {
   };
   if (hasClock(chart)) {
     useClock(option, lanes);
-    option.series = series.map((it, i) => (it.name && it.data[0].length > 2 ? spans(it, 1 - (i + 1) / series.length, lanes) : it));
+    option.series = series.map((it, i) => (it.name && it.data[0].length > 2 ? spans({ ...it, color: spanColor(it.name, i) }, 1 - (i + 1) / series.length, lanes) : it));
     element.style.height = `${150 + lanes.length * Math.max(40, 8 * series.length)}px`;
   }
   const view = echarts.init(element, theme, { renderer: "svg" });

@@ -139,7 +139,7 @@ final class CodeJudge implements RunLedger.Listener {
     writes.warnings().stream().limit(FINDINGS_MAX).forEach(findings::warn);
     ledger.overlaps().stream()
         .filter(it -> it.cause(hasQuorum) == Overlap.Cause.UNAWARE)
-        .filter(it -> it.length().compareTo(UNAWARE_MAX) > 0)
+        .filter(it -> it.unaware().compareTo(UNAWARE_MAX) > 0)
         .limit(FINDINGS_MAX)
         .forEach(
             it ->

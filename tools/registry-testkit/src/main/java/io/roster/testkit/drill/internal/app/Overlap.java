@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.internal.app;
 
+import com.google.common.collect.Comparators;
 import io.roster.core.internal.holder.HolderKind;
 import io.roster.testkit.report.JsonLine;
 import java.time.Duration;
@@ -16,7 +17,7 @@ final class Overlap {
   enum Cause {
     ZOMBIE("zombie", "FAULT: the stale one did not stop"),
     PAUSE("pause", "allowed: the moment after a pause"),
-    NO_QUORUM("no-quorum", "allowed: both sides without a quorum"),
+    NO_QUORUM("no-quorum", "allowed: there is no quorum"),
     ENDING("ending", "allowed: the stale one was stopping"),
     UNAWARE("unaware", "the stale one had not been told");
 
@@ -83,7 +84,13 @@ final class Overlap {
     } else if (!hasQuorum) {
       return Cause.NO_QUORUM;
     }
-    return stale.run.lostAt == null ? Cause.UNAWARE : Cause.ENDING;
+    return unaware().compareTo(RunLedger.RESOLUTION) < 0 ? Cause.ENDING : Cause.UNAWARE;
+  }
+
+  /** For how long the stale holder had not been told of its loss. */
+  Duration unaware() {
+    Duration told = stale.run.lostAt;
+    return (told == null ? until : Comparators.min(told, until)).minus(from);
   }
 
   List<String> cells(boolean hasQuorum) {

@@ -1,7 +1,11 @@
 package io.roster.testkit.drill.internal.app;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Splitter;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Table;
@@ -10,12 +14,15 @@ import io.roster.core.internal.holder.HolderKind;
 import io.roster.testkit.drill.internal.app.AppJournals.Jvm;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -80,8 +87,12 @@ final class StaleWrites {
   /** When one JVM had a role, and the ends of its runs, with their holders. */
   private static final class Tenures {
     final RangeSet<Duration> held = TreeRangeSet.create();
-    final NavigableSet<Duration> losses = new TreeSet<>();
-    final Map<Duration, String> subjects = new HashMap<>();
+    final NavigableMap<Duration, String> losses = new TreeMap<>();
+
+    Duration ageAt(Duration at) {
+      Range<Duration> range = held.rangeContaining(at);
+      return range == null ? Duration.ZERO : at.minus(range.lowerEndpoint());
+    }
 
     boolean had(Duration at, Duration margin) {
       return held.intersects(Range.closed(at.minus(margin), at.plus(CLOCK_ERROR)));
@@ -127,8 +138,7 @@ final class StaleWrites {
     boolean mustStop =
         run.wasStruck || run.kind == HolderKind.LEADER || run.kind == HolderKind.PROCESS;
     if (mustStop && !run.tokens.isEmpty() && own.losses.size() < RunLedger.OVERLAPS_MAX) {
-      own.losses.add(until);
-      own.subjects.put(until, run.subject());
+      own.losses.put(until, run.subject());
     }
   }
 
@@ -137,48 +147,76 @@ final class StaleWrites {
     var found = new ArrayList<String>();
     writes.forEach(
         (stack, byJvm) ->
-            tenures.rowMap().entrySet().stream()
-                .filter(it -> it.getKey().isNear(stack) && isWorkOf(it.getValue(), byJvm))
-                .flatMap(it -> findStale(it.getValue(), byJvm).stream())
-                .findFirst()
-                .ifPresent(text -> found.add(text + "\n" + stack.indent(2).stripTrailing())));
+            judge(stack, byJvm)
+                .ifPresent(it -> found.add(it + "\n" + stack.indent(2).stripTrailing())));
     return found;
   }
 
-  private static boolean isWorkOf(Map<Jvm, Tenures> role, Map<Jvm, NavigableSet<Duration>> byJvm) {
-    return byJvm.entrySet().stream()
-        .allMatch(
-            it -> {
-              Tenures own = role.get(it.getKey());
-              return own != null && own.had(it.getValue().first(), Duration.ZERO);
-            });
+  /**
+   * Several roles can move between the same nodes at the same time. So a stack is in order if it
+   * keeps to any of its roles, and otherwise belongs to the one that it has followed most closely.
+   */
+  private Optional<String> judge(String stack, Map<Jvm, NavigableSet<Duration>> byJvm) {
+    var roles = Maps.filterValues(tenures.rowMap(), role -> isWorkOf(role, byJvm));
+    if (roles.values().stream().anyMatch(role -> findStale(role, byJvm).isEmpty())) {
+      return Optional.empty();
+    }
+    return roles.entrySet().stream()
+        .filter(it -> it.getKey().isNear(stack))
+        .map(Map.Entry::getValue)
+        .min(Comparator.comparing(role -> delay(role, byJvm)))
+        .flatMap(role -> findStale(role, byJvm));
   }
 
-  private Optional<String> findStale(
+  private boolean isWorkOf(Map<Jvm, Tenures> role, Map<Jvm, NavigableSet<Duration>> byJvm) {
+    return byJvm.keySet().stream()
+            .allMatch(
+                jvm -> of(role, jvm).had(requireNonNull(byJvm.get(jvm)).first(), Duration.ZERO))
+        && byJvm.entrySet().stream()
+            .anyMatch(
+                next ->
+                    byJvm.values().stream()
+                        .anyMatch(
+                            former ->
+                                hasWaited(next.getKey(), role, next.getValue().first(), former)));
+  }
+
+  /** The longest time from a JVM's role to its first write. */
+  private static Duration delay(Map<Jvm, Tenures> role, Map<Jvm, NavigableSet<Duration>> byJvm) {
+    return byJvm.entrySet().stream()
+        .map(it -> of(role, it.getKey()).ageAt(it.getValue().first()))
+        .reduce(Duration.ZERO, Comparators::max);
+  }
+
+  private static Optional<String> findStale(
       Map<Jvm, Tenures> role, Map<Jvm, NavigableSet<Duration>> byJvm) {
     for (var former : byJvm.entrySet()) {
-      Tenures own = role.getOrDefault(former.getKey(), new Tenures());
+      Tenures own = of(role, former.getKey());
       var stale = new TreeSet<>(former.getValue());
-      stale.removeIf(at -> own.had(at, MARGIN) || own.losses.floor(at) == null);
+      stale.removeIf(at -> own.had(at, MARGIN) || own.losses.floorKey(at) == null);
       for (var next : byJvm.entrySet()) {
         if (stale.size() >= 2
             && !next.getKey().equals(former.getKey())
-            && hasWaited(next.getKey(), role, next.getValue().first(), former.getValue())
-            && !next.getValue().subSet(stale.first().minus(MARGIN), stale.last()).isEmpty()) {
-          Duration loss = Optional.ofNullable(own.losses.floor(stale.first())).orElseThrow();
+            && !next.getValue().subSet(stale.first(), true, stale.last(), true).isEmpty()) {
+          Map.Entry<Duration, String> loss = requireNonNull(own.losses.floorEntry(stale.first()));
           return Optional.of(
               ("work outlived its owner: %s ended at %s, but this code went on writing there until %s,"
                       + " and also wrote for the successor on %s."
-                      + " Before an owner returns, it must stop the tasks and threads that it has started, and reset its flags")
+                      + " Before an owner returns, it must stop the tasks and threads that it has started, and reset its flags."
+                      + " Start a helper that should outlast it with the node instead")
                   .formatted(
-                      own.subjects.get(loss),
-                      AppClock.text(loss),
+                      loss.getValue(),
+                      AppClock.text(loss.getKey()),
                       AppClock.text(stale.last()),
                       next.getKey().place()));
         }
       }
     }
     return Optional.empty();
+  }
+
+  private static Tenures of(Map<Jvm, Tenures> role, Jvm jvm) {
+    return role.getOrDefault(jvm, new Tenures());
   }
 
   /**
@@ -188,7 +226,7 @@ final class StaleWrites {
   private boolean hasWaited(
       Jvm jvm, Map<Jvm, Tenures> role, Duration first, NavigableSet<Duration> elsewhere) {
     Duration since = watchedSince.getOrDefault(jvm, first);
-    Tenures own = role.getOrDefault(jvm, new Tenures());
+    Tenures own = of(role, jvm);
     return first.minus(since).compareTo(SILENCE_MIN) >= 0
         && elsewhere.subSet(since, first).stream().filter(at -> !own.had(at, MARGIN)).count()
             >= MISSED_MIN;

@@ -100,8 +100,7 @@ class CodeJudgeTest {
     assertThat(findings.warnings()).isEmpty();
     assertThat(judge.ledger.overlaps())
         .map(it -> it.cells(false).subList(2, 6))
-        .containsExactly(
-            List.of("12000 ms", "b (2)", "a (1)", "allowed: both sides without a quorum"));
+        .containsExactly(List.of("12000 ms", "b (2)", "a (1)", "allowed: there is no quorum"));
   }
 
   @ParameterizedTest
@@ -110,6 +109,7 @@ class CodeJudgeTest {
       double seconds, int overlaps, int warnings) {
     owns("a", 0, 1);
     owns("b", 5, 2);
+    loses("a", 5 + seconds);
     add("a", 5 + seconds, ENDS, 0, "");
     judge.finish(at(30));
 
@@ -210,6 +210,21 @@ class CodeJudgeTest {
   }
 
   @Test
+  void the_writes_of_a_rightful_owner_are_not_blamed_on_an_election_that_moved_with_it() {
+    var mailer = Optional.of(new HolderEvent(0, OWNS, 2, HolderKind.PROCESS, "mail", 1, "Mailer"));
+    judge = new CodeJudge(timeline, findings, false);
+    add("b", 0, RECORDS, 0, "");
+    judge.add(new Entry(at(0), jvm("a"), mailer));
+    owns("a", 0, 1);
+    add("a", 18, ENDS, 0, "");
+    judge.add(new Entry(at(20), jvm("b"), mailer));
+    owns("b", 20, 2);
+    writeAndFinish(TASK, 0, 30, 20);
+
+    assertThat(findings.warnings()).isEmpty();
+  }
+
+  @Test
   void a_slow_job_of_all_nodes_is_no_fault_although_it_first_ran_under_their_locks() {
     kind = HolderKind.LOCK;
     for (String node : List.of("a", "b")) {
@@ -247,6 +262,10 @@ class CodeJudgeTest {
     owns("a", 0, 1);
     add("a", 18, ENDS, 0, "");
     owns("b", 20, 2);
+    writeAndFinish(stack, fromOnA, untilOnA, fromOnB);
+  }
+
+  private void writeAndFinish(String stack, double fromOnA, double untilOnA, double fromOnB) {
     for (double second = 0; second <= 30; second += 0.5) {
       if (second >= fromOnA && second <= untilOnA) {
         add("a", second, WRITES, 0, stack);
