@@ -5,7 +5,8 @@
 #   jvm_args   the file with the flags of every JVM
 #   node_jars  the class path of a node, without wildcards
 #   collector  the user's collector, or nothing
-#   cache      the cache's file, or nothing. FILE.jars repeats the class path, FILE.sum has checksums, FILE.log a failure
+#   cache      the cache's file, or nothing. FILE.jars repeats the class path, FILE.sum has checksums, FILE.log a failure.
+#              FILE.voters is a second cache without Hazelcast, because a JVM loads all classes of its cache
 #
 # The archive also sets shared_cache, the file that "roster --train" makes for all users of the installation.
 
@@ -36,15 +37,16 @@ sum_of_inputs() {
 # The JVM can crash on a damaged cache, and run the old classes of a stale one.
 cache_is_usable() {
   cache_is_wanted && [ -r "$cache.sum" ] && [ -r "$cache.jars" ] &&
-    [ "$(sum_of_inputs && cksum <"$cache")" = "$(<"$cache.sum")" ]
+    [ "$(sum_of_inputs && cksum <"$cache" && cksum <"$cache.voters")" = "$(<"$cache.sum")" ]
 } 2>/dev/null
 
 # add_cache_for COMMAND: all commands but "node" pass the cache on to the nodes that they start.
 add_cache_for() {
+  local file=$cache${only_voters:+.voters} # see tune_node
   if [ "$1" = node ]; then
-    options+=("-XX:AOTCache=$cache" '-Xlog:aot*=off,cds*=off') # or the JVM would report on standard output that it ignores a cache
+    options+=("-XX:AOTCache=$file" '-Xlog:aot*=off,cds*=off') # or the JVM would report on standard output that it ignores a cache
   else
-    options+=("-Dnodes.classCache=$cache")
+    options+=("-Dnodes.classCache=$file")
   fi
 }
 
@@ -58,13 +60,16 @@ train() (
   jvm=("$@" env -i "LC_ALL=${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" "$java" "@$jvm_args" -Xmx384m -XX:TieredStopAtLevel=1
     ${collector:+"-XX:-Use${collector}GC"} -XX:+UseG1GC
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining "-XX:AOTConfiguration=$work/classes" -cp "$node_jars")
+  create() {
+    mkdir "$work/$1" &&
+      "${jvm[@]}" -XX:AOTMode=record "-Duser.home=$work" io.roster.node.cli.Training "$work/$1" "$1" &&
+      "${jvm[@]}" -XX:AOTMode=create "-XX:AOTCache=$work/$1.aot" &&
+      cksum <"$work/$1.aot" >>"$work/sum"
+  }
   {
-    sum_of_inputs >"$work/sum" &&
-      "${jvm[@]}" -XX:AOTMode=record "-Duser.home=$work" io.roster.node.cli.Training "$work" &&
-      "${jvm[@]}" -XX:AOTMode=create "-XX:AOTCache=$work/cache" &&
-      cksum <"$work/cache" >>"$work/sum" &&
-      echo "$node_jars" >"$work/jars" &&
-      mv -f "$work/jars" "$cache.jars" && mv -f "$work/cache" "$cache" && mv -f "$work/sum" "$cache.sum"
+    sum_of_inputs >"$work/sum" && create all && create voters &&
+      echo "$node_jars" >"$work/jars" && mv -f "$work/jars" "$cache.jars" &&
+      mv -f "$work/all.aot" "$cache" && mv -f "$work/voters.aot" "$cache.voters" && mv -f "$work/sum" "$cache.sum"
   } >"$cache.log" 2>&1 </dev/null && rm -f "$cache.log"
 )
 
@@ -99,7 +104,7 @@ train_in_background() {
 # For a command that waits for the cache.
 train_in_foreground() {
   mkdir -p "${cache%/*}" 2>/dev/null && [ -w "${cache%/*}" ] || return 1
-  echo "roster: preparing fast starts of nodes in ${cache%/*} (under a minute, once)" >&2
+  echo "roster: preparing fast starts of nodes in ${cache%/*} (about a minute, once)" >&2
   train
 }
 

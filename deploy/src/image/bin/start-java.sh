@@ -5,6 +5,7 @@
 
 _roster_exports=()
 _roster_options=()
+only_voters=''
 
 # export_for_java NAME VALUE: a command that Roster runs gets the caller's value back, through a property.
 export_for_java() {
@@ -127,12 +128,19 @@ has_few_processors() {
 #   compiler      only the quick compiler, for a node without modules on few processors. Its code then counts no branches
 #                 for the optimizing compiler, which would need minutes of full load to pay off
 #   tls_compiler  the value of "compiler" if this node has certificates
+#   only_voters   "yes" for a node that probably has voters and no workers, so that it needs no Hazelcast
 tune_node() {
-  pages='' compiler='' tls_compiler=''
+  local has_modules=''
+  pages='' compiler='' tls_compiler='' only_voters=''
+  ! may_load_modules "$@" || has_modules=yes
+  case $has_modules$2 in
+    node) [ -z "${ROSTER_QUORUM_VOTERS:-}" ] && ! may_set --quorum voters "${@:2}" || only_voters=yes ;;
+    cluster) [[ " $* " = *" --no-quorum"* ]] || only_voters=yes ;;
+  esac
   if [[ -z $chooses_pages && ${collector:-G1} = G1 ]] && grep -qE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
     pages=-XX:+UseTransparentHugePages
   fi
-  if [ -z "$chooses_compiler" ] && has_few_processors && ! may_load_modules "$@"; then
+  if [ -z "$chooses_compiler$has_modules" ] && has_few_processors; then
     compiler=-XX:TieredStopAtLevel=1
     [ -n "$chooses_code_cache" ] || compiler+=' -XX:ReservedCodeCacheSize=240m' # the usual size, which the first option would reduce
     if can_limit_compiler; then tls_compiler=$(cryptography_options); else tls_compiler=$compiler; fi

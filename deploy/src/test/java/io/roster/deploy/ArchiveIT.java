@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of the release archive. */
@@ -127,6 +128,22 @@ class ArchiveIT {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "node --quorum=a, .voters",
+    "cluster, .voters",
+    "node, ''",
+    "node --quorum=a --module=shop.jar, ''",
+    "cluster --no-quorum, ''"
+  })
+  void voters_without_modules_start_from_a_cache_without_hazelcast(String command, String suffix)
+      throws Exception {
+    var environment = fakeJava();
+    Path cache = train(environment);
+
+    assertThat(archive.run(environment, command).out()).contains("Cache=" + cache + suffix + "\n");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"drill app", "drill fleet", "drill partition"})
   void every_drill_creates_a_missing_cache_first(String drill) throws Exception {
     assertThat(archive.run(fakeJava(), drill).out()).contains("-Dnodes.classCache=");
@@ -163,7 +180,8 @@ class ArchiveIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"damaged", "missing", "other jar", "other Java", "conflict", "off"})
+  @ValueSource(
+      strings = {"damaged", "voters", "missing", "other jar", "other Java", "conflict", "off"})
   void a_node_starts_without_a_cache_that_it_must_not_use(String reason) throws Exception {
     var environment = new HashMap<>(fakeJava());
     Path cache = train(environment);
@@ -171,6 +189,7 @@ class ArchiveIT {
     Program.run("chmod", "-R", "u+w", lib.toString());
     switch (reason) {
       case "damaged" -> Files.writeString(cache, "clashes\n");
+      case "voters" -> Files.writeString(Path.of(cache + ".voters"), "clashes\n");
       case "missing" -> Files.delete(cache);
       case "other jar" -> Files.writeString(lib.resolve(jars(lib, 1).getFirst()), "new");
       case "other Java" -> Files.writeString(archive.work().resolve("jdk/release"), "new");

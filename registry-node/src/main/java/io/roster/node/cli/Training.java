@@ -1,5 +1,6 @@
 package io.roster.node.cli;
 
+import com.google.common.collect.ObjectArrays;
 import com.google.common.reflect.ClassPath;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
@@ -108,13 +109,21 @@ final class Training {
                 .formatted(UUID.randomUUID(), clientSecret));
   }
 
-  /** The argument is a folder that only this user can read. */
+  /**
+   * The first argument is a folder that only this user can read. The second is {@code all}, or
+   * {@code voters} for a run without Hazelcast and workers.
+   */
   public static void main(String[] args) {
     Main.configureLogging();
     CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES)
         .execute(() -> Runtime.getRuntime().halt(RosterCommand.FAILED));
     try {
-      new Training(Path.of(args[0])).run();
+      var training = new Training(Path.of(args[0]));
+      if (args[1].equals("voters")) {
+        training.runVoters();
+      } else {
+        training.runAll();
+      }
     } catch (Exception e) {
       LoggerFactory.getLogger(Training.class).error("the training has failed", e);
       Runtime.getRuntime().halt(RosterCommand.FAILED);
@@ -122,13 +131,18 @@ final class Training {
     System.exit(RosterCommand.OK);
   }
 
-  private void run() throws Exception {
+  private void runVoters() throws Exception {
+    vote();
+    runNodeCommand("--quorum=e");
+  }
+
+  private void runAll() throws Exception {
     joinAndLeave(options("a"), options("b"));
     if (ServiceLoader.load(Databases.Provider.class).findFirst().isPresent()) {
       String store = "jdbc:sqlite:" + folder.resolve("store.db");
       joinAndLeave(options("c").withStore(store), options("d").withStore(store));
     }
-    vote(options("v").withQuorum("v", "w"), options("w").withQuorum("v", "w"));
+    vote();
     loadUnusedClasses();
     runNodeCommand();
   }
@@ -166,7 +180,9 @@ final class Training {
   }
 
   /** The voters have no workers, because the first to leave takes the quorum with it. */
-  private void vote(NodeOptions one, NodeOptions other) throws Exception {
+  private void vote() throws Exception {
+    NodeOptions one = options("v").withQuorum("v", "w");
+    NodeOptions other = options("w").withQuorum("v", "w");
     Path tokens = folder.resolve("http-tokens.jsonl");
     var verbs = List.of(Verb.FIND, Verb.REGISTER, Verb.LOCK);
     String token = HttpTokens.issue(tokens, "training", verbs, List.of("*"), List.of());
@@ -269,7 +285,7 @@ final class Training {
   }
 
   /** Returns when the node has printed that it is ready. It runs until the JVM exits. */
-  private void runNodeCommand() {
+  private void runNodeCommand(String... flags) {
     var exitCode = new CompletableFuture<Integer>();
     var out =
         new PrintWriter(System.out, true, StandardCharsets.UTF_8) {
@@ -279,7 +295,8 @@ final class Training {
           }
         };
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    String[] command = {"node", "--json", "--name=e", "--port=0", "--config=" + config};
+    String[] common = {"node", "--json", "--name=e", "--port=0", "--config=" + config};
+    String[] command = ObjectArrays.concat(common, flags, String.class);
     Thread.ofPlatform().start(() -> exitCode.complete(Main.run(out, err, command)));
     if (exitCode.join() != RosterCommand.OK) {
       throw new IllegalStateException("expected a ready node, got: exit code " + exitCode.join());
