@@ -22,6 +22,7 @@ import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
+import io.roster.node.internal.GossipSetup;
 import io.roster.worker.RosterModule;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,6 +53,7 @@ record DryRun(NodeOptions options, Preflight preflight) {
     options.dataDirectory().ifPresent(this::checkData);
     checkStore();
     checkAddresses();
+    preflight.check(Topic.NETWORK, () -> GossipSetup.metadata(options));
     options
         .httpTokensFile()
         .ifPresent(file -> preflight.check(Topic.TOKENS, () -> HttpTokens.check(file)));

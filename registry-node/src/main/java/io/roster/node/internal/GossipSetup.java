@@ -1,5 +1,7 @@
 package io.roster.node.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
@@ -16,6 +18,7 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.membership.internal.udp.GossipSettings;
 import io.roster.net.membership.internal.udp.Incarnations;
 import io.roster.net.membership.internal.udp.NodeMemory;
+import io.roster.net.membership.wire.Sizes;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.node.config.GossipKeyFile;
 import io.roster.node.config.HostPort;
@@ -135,20 +138,35 @@ public final class GossipSetup implements AutoCloseable {
         .formatted(name, which);
   }
 
+  /**
+   * What the node gossips at first. Throws unless that leaves room for its addresses, because it
+   * may announce that of Hazelcast long after its start.
+   */
+  public static NodeMetadata metadata(NodeOptions options) {
+    var metadata =
+        NodeMetadata.PLAIN
+            .withWeight(options.weight())
+            .withRoles(options.roles())
+            .withProtocols(new ProtocolVersions(ClusterFeature.OLDEST, ClusterFeature.NEWEST));
+    var address = options.advertised(options.linkPort());
+    int bytes = Sizes.counted(metadata.withLink(address).withArbiter(address));
+    checkArgument(
+        bytes <= NodeMetadata.BYTES_MAX,
+        "expected fewer or shorter roles, for metadata of at most %s bytes, got: %s",
+        NodeMetadata.BYTES_MAX,
+        bytes);
+    return metadata;
+  }
+
   /** Joins the cluster. {@code onLoss} is called if another node has this node's name. */
   public GossipMembership start(NodeId id, Part part, Consumer<NameLoss> onLoss)
       throws IOException {
     var bind = new InetSocketAddress(options.bind(), options.gossipPort());
-    var protocols = new ProtocolVersions(ClusterFeature.OLDEST, ClusterFeature.NEWEST);
     var settings =
         GossipSettings.of(id, options.cluster(), keyring, bind)
             .withAdvertise(options.advertised(options.gossipPort()))
             .withOptions(timing(options))
-            .withMetadata(
-                NodeMetadata.PLAIN
-                    .withWeight(options.weight())
-                    .withRoles(options.roles())
-                    .withProtocols(protocols))
+            .withMetadata(metadata(options))
             .withNextKeys(configuredKeys)
             .withSeeds(this::findSeeds)
             .withBackground(part)

@@ -1,5 +1,7 @@
 package io.roster.net.membership.wire;
 
+import static io.roster.net.wire.ReleasedPeers.MEMORY_STORE_ROLE;
+
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
@@ -45,9 +47,22 @@ public final class Sizes {
             + (metadata.protocols().equals(ProtocolVersions.FIRST) ? 0 : PROTOCOLS)
             + (metadata.arbiterOutnumbered() ? FLAG : 0);
     for (String role : metadata.roles()) {
-      bytes += 3 + 3 * role.length();
+      bytes += ofRole(role);
     }
     return bytes;
+  }
+
+  /**
+   * The size that {@link NodeMetadata#BYTES_MAX} limits. The role of the memory store counts only
+   * as it is encoded, so that the roles which a released node accepts leave room for it.
+   */
+  public static int counted(NodeMetadata metadata) {
+    int spared = metadata.roles().contains(MEMORY_STORE_ROLE) ? ofRole(MEMORY_STORE_ROLE) : 0;
+    return Math.max(of(metadata) - spared, Values.write(metadata).getSerializedSize());
+  }
+
+  private static int ofRole(String role) {
+    return 3 + 3 * role.length();
   }
 
   private static int of(InetSocketAddress address) {

@@ -124,7 +124,7 @@ public final class GossipSettings {
   }
 
   static NodeMetadata validate(NodeMetadata metadata) {
-    int bytes = Sizes.of(metadata);
+    int bytes = Sizes.counted(metadata);
     require(
         bytes <= NodeMetadata.BYTES_MAX,
         "metadata of at most " + NodeMetadata.BYTES_MAX + " bytes",

@@ -8,12 +8,14 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
+import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.internal.crypto.Ciphers;
 import io.roster.net.membership.internal.crypto.Envelope;
 import io.roster.net.membership.internal.crypto.GossipKey;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.Rejection;
 import io.roster.net.membership.wire.StreamMessage;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.proto.gossip.State;
 import java.io.IOException;
 import java.net.BindException;
@@ -221,6 +223,31 @@ class MembershipIT {
         .hasMessageContaining("expected metadata of at most 512 bytes, got: ");
 
     assertThat(nodes.node("a").self()).isEqualTo(before);
+  }
+
+  @Test
+  void roles_at_the_limit_leave_room_for_that_of_the_memory_store() throws IOException {
+    nodes.startAll("a", "b");
+    var full = withMemoryStore("r".repeat(165));
+
+    nodes.node("a").updateMetadata(old -> full);
+
+    await()
+        .until(() -> nodes.node("b").members().stream().anyMatch(it -> it.metadata().equals(full)));
+  }
+
+  @Test
+  void metadata_that_peers_would_drop_is_rejected() throws IOException {
+    nodes.startAll("a");
+    var threeBytesEach = withMemoryStore("€".repeat(165));
+
+    assertThatThrownBy(() -> nodes.node("a").updateMetadata(old -> threeBytesEach))
+        .hasMessageContaining("expected metadata of at most 512 bytes, got: 515");
+  }
+
+  private static NodeMetadata withMemoryStore(String role) {
+    return NodeMetadata.PLAIN.withRoles(
+        new TreeSet<>(Set.of(role, ReleasedPeers.MEMORY_STORE_ROLE)));
   }
 
   @Test

@@ -146,6 +146,19 @@ class NodeCheckIT {
         .hasMessageContaining(message);
   }
 
+  /** With voters, the node would have no room left for Hazelcast's address when it needs that. */
+  @ParameterizedTest
+  @CsvSource({"144, 0", "145, 1"})
+  void roles_must_leave_room_for_both_addresses(int characters, int exitCode) throws IOException {
+    Path config = config("quorum.voters = a, roles = [" + "r".repeat(characters) + "]");
+
+    assertThat(check(config).exitCode()).isEqualTo(exitCode);
+    if (exitCode != 0) {
+      assertThatThrownBy(() -> RosterNode.builder(options(config)).start().close())
+          .hasMessageContaining("expected fewer or shorter roles");
+    }
+  }
+
   @Test
   void all_problems_are_listed_and_none_that_only_follows_from_another() throws IOException {
     Path config =
