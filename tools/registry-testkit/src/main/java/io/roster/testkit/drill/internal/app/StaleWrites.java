@@ -50,7 +50,8 @@ final class StaleWrites {
   /** The clock of the Flight Recorder differs a little from that of the journal. */
   private static final Duration CLOCK_ERROR = Duration.ofMillis(250);
 
-  private static final int ROLES_MAX = 100;
+  /** The work of further roles is not judged. */
+  static final int ROLES_MAX = 100;
 
   /** The holders with the same kind and class. Any of them may be the one that writes. */
   private record Role(HolderKind kind, String type) {

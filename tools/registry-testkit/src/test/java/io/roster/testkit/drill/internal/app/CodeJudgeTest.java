@@ -244,6 +244,34 @@ class CodeJudgeTest {
     assertThat(findings.warnings()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({StaleWrites.ROLES_MAX + ", 0", "0, " + StaleWrites.WRITES_MAX})
+  void writes_beyond_the_limits_are_not_judged(int roles, int writes) {
+    for (int i = 0; i < roles; i++) {
+      add("c", 0, OWNS, 1, "org.other.Leader" + i);
+      add("c", 0, ENDS, 0, "");
+    }
+    for (int i = 0; i < writes; i++) {
+      add("c", 0, WRITES, 0, "org.other.Busy.write:1");
+    }
+    failOverWhileWriting(TASK, 0, 30, 20);
+
+    assertThat(findings.warnings()).isEmpty();
+  }
+
+  @Test
+  void the_warnings_are_limited() {
+    for (int i = 0; i <= CodeJudge.FINDINGS_MAX; i++) {
+      name = "shard " + i;
+      owns("a", i, i);
+      add("a", i, ERRS, 0, "has erred");
+      add("a", i, ENDS, 0, "");
+    }
+    judge.finish(at(100));
+
+    assertThat(findings.warnings()).hasSize(CodeJudge.FINDINGS_MAX);
+  }
+
   @Test
   void a_leader_that_always_returns_at_once_gets_a_note() {
     for (int i = 0; i < 3; i++) {
