@@ -1,6 +1,5 @@
 package io.roster.node.common.internal;
 
-
 import com.google.common.base.CaseFormat;
 import io.roster.core.internal.hook.Labelled;
 import java.lang.reflect.RecordComponent;
