@@ -8,6 +8,7 @@ public enum Unit {
   SECONDS("s", false),
   BYTES("B", false),
   TIMES("×", false),
+  WAKE_UPS("wake-ups/s", false),
   PERCENT_OF_A_CORE("% of a core", false);
 
   private final String symbol;

@@ -93,9 +93,9 @@ public final class BenchCommand implements RosterCommand {
       description =
           "Global names on three nodes, compared with etcd, ZooKeeper, Erlang and Hazelcast.",
       footer = {
-        "%nGroups: light, rest, locks, resident, discovery, quorum, bytes, bytes-quorum, leases,"
-            + " tls, single, many, race, http, visible, lists, heap, growth, lookup, kill, join,"
-            + " heal.",
+        "%nGroups: start, light, rest, locks, resident, discovery, quorum, bytes, bytes-quorum,"
+            + " leases, tls, single, many, race, http, visible, lists, heap, growth, lookup, kill,"
+            + " join, heal.",
         EXIT_CODES
       })
   int names(@Mixin BenchOptions options, @Mixin NamesBench names) throws Exception {

@@ -36,6 +36,16 @@ public final class EtcdCluster implements AutoCloseable {
    * ready.
    */
   public List<String> start(List<String> ports, Path logs) throws Exception {
+    launch(ports, logs);
+    int count = ports.size() / PORTS;
+    for (String port : ports.subList(2 * count, ports.size())) {
+      var _ = Polling.await("a healthy etcd", () -> isHealthy(Integer.parseInt(port)));
+    }
+    return ports.subList(0, count).stream().map(HOST::concat).toList();
+  }
+
+  /** Does not wait. The first third of the ports is for clients. */
+  void launch(List<String> ports, Path logs) throws IOException {
     int count = ports.size() / PORTS;
     String scheme = tls.isPresent() ? "https://" : "http://";
     List<String> healthPorts = ports.subList(2 * count, ports.size());
@@ -65,10 +75,6 @@ public final class EtcdCluster implements AutoCloseable {
               .redirectOutput(logs.resolve(name(i) + ".log").toFile())
               .start());
     }
-    for (String port : healthPorts) {
-      var _ = Polling.await("a healthy etcd", () -> isHealthy(Integer.parseInt(port)));
-    }
-    return ports.subList(0, count).stream().map(HOST::concat).toList();
   }
 
   /** Between servers, etcd uses certificates of its own, because ours name no address. */

@@ -9,6 +9,7 @@ import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
+import io.roster.bench.discovery.StartRun;
 import io.roster.bench.names.NamesBench.Peers;
 import io.roster.bench.store.Once;
 import java.util.ArrayList;
@@ -51,7 +52,11 @@ final class NamesWorkloads implements AutoCloseable {
 
   /** The groups are in the order in which they change the cluster. */
   Suite suite(boolean canSplit) {
-    var groups = new ArrayList<>(new EverydayRun(plan, peers == Peers.ALL).groups());
+    var groups = new ArrayList<Group>();
+    if (System.getProperty("os.name").equals("Linux")) {
+      groups.add(start());
+    }
+    groups.addAll(new EverydayRun(plan, peers == Peers.ALL).groups());
     groups.addAll(DiscoveryRun.groups(plan, peers));
     Collections.addAll(
         groups,
@@ -67,6 +72,13 @@ final class NamesWorkloads implements AutoCloseable {
       groups.add(heal().after(this::close));
     }
     return new Suite("names", groups);
+  }
+
+  private Group start() {
+    var options = new ArrayList<>(NamesCluster.weighed(JvmKind.REGISTRY));
+    options.addAll(plan.jvmOptions());
+    return new StartRun(options, plan.logs(), plan.round().multipliedBy(5), NamesCluster.ROUNDS)
+        .group(peers == Peers.ALL);
   }
 
   private List<Group> withoutQuorum() {
