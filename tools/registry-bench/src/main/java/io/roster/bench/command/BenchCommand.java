@@ -11,6 +11,7 @@ import io.roster.bench.local.SupervisionWorkloads;
 import io.roster.bench.names.NamesBench;
 import io.roster.bench.remote.RemoteWorkloads;
 import io.roster.bench.scale.ScaleCommand;
+import io.roster.bench.scale.SplitBench;
 import io.roster.bench.store.StoreBench;
 import io.roster.bench.stress.StressWorkloads;
 import io.roster.node.cli.CommandFailure;
@@ -57,7 +58,7 @@ public final class BenchCommand implements RosterCommand {
   @Override
   public Integer call() {
     throw new ParameterException(
-        spec.commandLine(), "expected a suite: local, remote, names, workers or scale");
+        spec.commandLine(), "expected a suite: local, remote, names, workers, scale or split");
   }
 
   @Command(description = "Processes on one node.", footer = EXIT_CODES)
@@ -109,6 +110,15 @@ public final class BenchCommand implements RosterCommand {
       footer = EXIT_CODES)
   int workers(@Mixin BenchOptions options, @Mixin StoreBench store) throws Exception {
     return store.run(options, spec);
+  }
+
+  @Command(
+      description =
+          "Many nodes in two JVMs: a start, a split, a heal and a rolling restart. Fails unless"
+              + " each name keeps one owner. Needs Linux and network namespaces.",
+      footer = {"%nGroups: voters, plain.", EXIT_CODES})
+  int split(@Mixin BenchOptions options, @Mixin SplitBench split) throws Exception {
+    return split.run(options, spec);
   }
 
   @Command(

@@ -1,4 +1,6 @@
-/** {@code roster bench scale}, which checks the formulas of {@code docs/operations/scale.md}. */
+/**
+ * {@code roster bench scale} and {@code split}: the figures of {@code docs/operations/scale.md}.
+ */
 @NullMarked
 package io.roster.bench.scale;
 
