@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,6 +82,8 @@ public final class DrillSurvey {
       case "Duration" -> Duration.ofMinutes(1);
       case "OptionalLong" -> OptionalLong.of(3);
       case "Consumer" -> (Consumer<?>) _ -> {};
+      case "Listener" ->
+          Proxy.newProxyInstance(raw.getClassLoader(), new Class<?>[] {raw}, (_, _, _) -> null);
       case "Map" -> Map.of();
       case "List" -> List.of(sample(((ParameterizedType) type).getActualTypeArguments()[0]));
       default -> raw.isEnum() ? raw.getEnumConstants()[0] : create(raw);
