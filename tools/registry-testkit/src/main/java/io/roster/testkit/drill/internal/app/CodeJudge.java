@@ -139,6 +139,8 @@ final class CodeJudge implements RunLedger.Listener {
     writes.warnings().stream().limit(FINDINGS_MAX).forEach(findings::warn);
     ledger.overlaps().stream()
         .filter(it -> it.cause(hasQuorum) == Overlap.Cause.UNAWARE)
+        // A takeover replaces a process that keeps running, also on a node that is cut off.
+        .filter(it -> it.stale.run().kind != HolderKind.PROCESS)
         .filter(it -> it.unaware().compareTo(UNAWARE_MAX) > 0)
         .limit(FINDINGS_MAX)
         .forEach(

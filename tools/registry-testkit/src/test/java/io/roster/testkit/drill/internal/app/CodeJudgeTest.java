@@ -104,9 +104,10 @@ class CodeJudgeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.05, 0, 0", "1, 1, 0", "3, 1, 1"})
+  @CsvSource({"LOCK, 0.05, 0, 0", "LOCK, 1, 1, 0", "LOCK, 3, 1, 1", "PROCESS, 3, 1, 0"})
   void with_a_quorum_a_long_overlap_of_unaware_holders_is_a_warning(
-      double seconds, int overlaps, int warnings) {
+      HolderKind holder, double seconds, int overlaps, int warnings) {
+    kind = holder;
     owns("a", 0, 1);
     owns("b", 5, 2);
     loses("a", 5 + seconds);
