@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ExactlyOnceGuideTest {
 
   // @start region=account
-  static final class Account implements Worker<Long, Account.Message> {
+  record Account(WorkerContext worker) implements Worker<Long, Account.Message> {
 
     static final WorkerType<Long, Message, String> TYPE =
         WorkerType.perId("account", Account.class, Account::new)
@@ -31,12 +31,6 @@ class ExactlyOnceGuideTest {
     record Rent(String landlord, long cents) implements Message {}
 
     record MoveIn(Rent rent, ReplyTo<Boolean> reply) implements Message {}
-
-    private final WorkerContext worker;
-
-    Account(WorkerContext worker) {
-      this.worker = worker;
-    }
 
     @Override
     public Long initialState() {
@@ -70,9 +64,12 @@ class ExactlyOnceGuideTest {
   @Test
   void a_key_a_timer_and_a_tag() {
     try (var cluster = TestCluster.start(3, Account.TYPE)) {
-      var ada = cluster.worker(Account.TYPE, "ada");
+      var node = cluster.node();
+      // @start region=key
+      var ada = node.worker(Account.TYPE, "ada");
       long first = ada.withKey("order-17").call(reply -> new Account.Transfer("bob", 30, reply));
       long again = ada.withKey("order-17").call(reply -> new Account.Transfer("bob", 30, reply));
+      // @end
       assertThat(again).isEqualTo(first).isEqualTo(-30);
 
       boolean _ = ada.call(reply -> new Account.MoveIn(new Account.Rent("bob", 100), reply));
@@ -80,8 +77,10 @@ class ExactlyOnceGuideTest {
 
       long balance = ada.call(reply -> new Account.Transfer("bob", 1, reply));
       assertThat(balance).isEqualTo(-431);
-      assertThat(cluster.node().idsTagged(Account.TYPE, "overdrawn", "", 100))
-          .containsExactly("ada");
+      // @start region=find
+      List<String> overdrawn = node.idsTagged(Account.TYPE, "overdrawn", "", 100);
+      // @end
+      assertThat(overdrawn).containsExactly("ada");
     }
   }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The rules of {@code withView}, and the examples of {@code docs/workers/sql.md}. */
 class StateViewTest {
 
+  // @start region=type
   record Account(String plan, long paid) {}
 
   record Pay(String plan, long cents, ReplyTo<Long> paid) {}
@@ -38,7 +39,6 @@ class StateViewTest {
     }
   }
 
-  // @start region=type
   record Revenue(String plan, long paid) {}
 
   static final WorkerType<Account, Pay, String> CUSTOMER =

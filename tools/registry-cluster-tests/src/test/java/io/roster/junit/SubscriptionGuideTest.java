@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class SubscriptionGuideTest {
 
+  // @start region=messages
   interface Payments {
     void charge(String idempotencyKey, Invoice invoice) throws Exception;
   }
@@ -50,6 +51,8 @@ class SubscriptionGuideTest {
   record Unpaid(long cents, String reason) implements Message {}
 
   record Read(ReplyTo<Totals> reply) implements Message {}
+
+  // @end
 
   // @start region=job
   static final JobType<Invoice, Message> CHARGE =
