@@ -27,7 +27,7 @@ public final class UnusableLogException extends IOException {
   /** Completes the message. Other nodes show it too, so the remedy names the voter. */
   UnusableLogException at(String prefix, String voter) {
     String remedy =
-        ". Check the disk. If another voter has a sound log, stop voter %s, rename the file's folder, and start it again as an empty voter. Keep that folder, and do not restore an earlier copy. If none has, see 'When a voter restarts' in docs/registry/quorum.md"
+        ". Check the disk. If another voter has a sound log, stop voter %s, rename the file's folder, and start it again as an empty voter. Keep that folder, and do not restore an earlier copy. If none has, see 'When most voters have lost their logs' in docs/operations/voters.md"
             .formatted(voter);
     return new UnusableLogException(prefix + getMessage() + (isDamage ? remedy : ""));
   }

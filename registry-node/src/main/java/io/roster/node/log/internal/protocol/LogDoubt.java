@@ -69,7 +69,7 @@ public final class LogDoubt {
   public Optional<String> reason() {
     if (!rivals.isEmpty()) {
       return Optional.of(
-          "the voters grant nothing while %s leads another log. To choose one, see 'When the voters have different logs' in docs/registry/quorum.md"
+          "the voters grant nothing while %s leads another log. To choose one, see 'When the voters have different logs' in docs/operations/voters.md"
               .formatted(rivals.getFirst()));
     }
     if (isOver) {

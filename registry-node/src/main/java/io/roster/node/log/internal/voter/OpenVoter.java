@@ -128,7 +128,7 @@ final class OpenVoter {
     String trouble =
         rivals.isEmpty() || context.folder().isEmpty()
             ? diskTrouble
-            : "its log is not that of %s. Keep %s, which may be the only copy of the right log. To choose one, see 'When the voters have different logs' in docs/registry/quorum.md"
+            : "its log is not that of %s. Keep %s, which may be the only copy of the right log. To choose one, see 'When the voters have different logs' in docs/operations/voters.md"
                 .formatted(rivals, context.folder().get().path());
     return new Status(
         Optional.of(store.disk()),
