@@ -311,12 +311,10 @@ abstract class ToolboxContract {
           String price = self.receive(String.class);
           // @end
 
-          // @start region=lock
           tools
               .locks()
               .withLock("invoices", Duration.ofSeconds(5), lock -> tokens.add(lock.token()))
               .orElseThrow();
-          // @end
           assertThat(printers).containsExactly(self.pid());
           assertThat(price).isEqualTo("book: 12");
           assertThat(tokens).hasSize(1);

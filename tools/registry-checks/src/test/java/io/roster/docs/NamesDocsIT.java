@@ -2,7 +2,9 @@ package io.roster.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.naming.Registration;
 import io.roster.core.server.ServerRef;
+import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
@@ -18,21 +20,24 @@ class NamesDocsIT {
     assertThat(visitsSeenFromB()).isEqualTo(2);
   }
 
-  static long visitsSeenFromB() throws Exception {
-    // @start region=program
+  // @start region=program
+  static long visitsSeenFromB() throws NodeStartException {
     RosterModule module = context -> context.message("visits", Visits.Message.class);
     try (var a = RosterNode.start(NodeOptions.loopback("a"), module);
         var b =
             RosterNode.start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())), module)) {
       ServerRef<Visits.Message> server = a.system().start(new Visits());
-      a.names().register("visits", server.pid().orElseThrow());
+      Registration result = a.names().register("visits", server.pid().orElseThrow());
+      if (!(result instanceof Registration.Registered)) {
+        throw new IllegalStateException("not registered: " + result);
+      }
 
-      b.names().await("visits", Duration.ofSeconds(20));
+      b.names().await("visits", Duration.ofSeconds(20)); // a cast needs the name on b
       ServerRef<Visits.Message> visits = b.names().ref("visits");
       visits.cast(new Visits.Arrived("Ada"));
       visits.cast(new Visits.Arrived("Joe"));
-      return visits.call(Visits.HowMany::new);
+      return visits.call(Visits.HowMany::new); // 2
     }
-    // @end
   }
+  // @end
 }

@@ -7,6 +7,7 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 
 /** The server of {@code docs/registry/names.md}. */
+// @start region=server
 final class Visits implements GenServer<Long, Visits.Message> {
 
   sealed interface Message {}
@@ -31,3 +32,4 @@ final class Visits implements GenServer<Long, Visits.Message> {
     };
   }
 }
+// @end

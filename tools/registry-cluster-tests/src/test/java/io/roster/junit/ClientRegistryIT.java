@@ -221,7 +221,6 @@ class ClientRegistryIT {
   }
 
   private static void lead(RosterClient client, BiConsumer<Long, BooleanSupplier> leadWhile) {
-    // @start region=lease
     try (Lease lease = client.lease(Duration.ofSeconds(30))) {
       if (!lease.register("services/billing-1", Map.of("address", "10.0.0.7:8080"))) {
         throw new IllegalStateException("billing-1 is already running");
@@ -231,7 +230,6 @@ class ClientRegistryIT {
         leadWhile.accept(token.getAsLong(), lease::isAlive);
       }
     }
-    // @end
   }
 
   private static Map<String, NameEntry> watch(RosterClient client) {

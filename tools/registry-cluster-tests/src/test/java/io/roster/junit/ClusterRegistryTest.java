@@ -117,10 +117,8 @@ class ClusterRegistryTest {
 
   @ModeTest
   void the_next_candidate_leads_with_a_higher_token_and_others_see_it() throws Exception {
-    // @start region=elect
     Election election =
         registry.elect("leader", Map.of("host", "10.0.0.7"), token -> sendInvoices(token));
-    // @end
     long first = tokens.take();
     Election next = b.elect("leader", Map.of("host", "b"), this::sendInvoices);
     LiveNames leaders = b.follow("leader");
@@ -213,9 +211,7 @@ class ClusterRegistryTest {
 
   @ModeTest
   void a_copy_follows_its_prefix_even_while_its_listener_blocks() throws Exception {
-    // @start region=follow
     LiveNames billing = registry.follow("services/billing/");
-    // @end
     var seen = new SynchronousQueue<Integer>();
     LiveNames all =
         a.follow("", names -> Uninterruptibles.putUninterruptibly(seen, names.entries().size()));

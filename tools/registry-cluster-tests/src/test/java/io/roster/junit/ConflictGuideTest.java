@@ -26,14 +26,14 @@ import java.util.Map;
 
 /** The section "Conflicts" of {@code docs/registry/names.md}. */
 class ConflictGuideTest {
+  // @start region=loser
   sealed interface Message {}
 
   record Add(long visits) implements Message {}
 
   record Total(ReplyTo<Long> replyTo) implements Message {}
 
-  static final class Counter implements GenServer<Counter.State, Message> {
-    // @start region=loser
+  record Counter() implements GenServer<Counter.State, Message> {
     record State(ProcessContext self, long visits) {}
 
     @Override
@@ -56,8 +56,6 @@ class ConflictGuideTest {
       }
     }
 
-    // @end
-
     @Override
     public Next<State> handle(Message message, State state) {
       return switch (message) {
@@ -69,6 +67,8 @@ class ConflictGuideTest {
       };
     }
   }
+
+  // @end
 
   @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
   void the_winner_gets_the_state_of_the_loser(Mode mode) {
