@@ -5,7 +5,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-// @start region=application
+/** An auction house whose wallets and auctions are workers. Each instance is a Roster node. */
 @SpringBootApplication
 public class AuctionsApplication {
 
@@ -18,4 +18,3 @@ public class AuctionsApplication {
     return context -> context.worker(Wallet.TYPE).worker(Auction.TYPE);
   }
 }
-// @end

@@ -16,11 +16,10 @@ public class GatewayApplication {
     SpringApplication.run(GatewayApplication.class, args);
   }
 
-  /** The types that travel between nodes. */
+  /** The request that travels between nodes. This also registers the types of its reply. */
   @Bean
   RosterModule messages() {
-    return context ->
-        context.message("count", Session.Count.class).message("reply", Session.Reply.class);
+    return context -> context.message("count", Session.Count.class);
   }
 
   /** Every gateway is a candidate, and one of them runs the reporter. */

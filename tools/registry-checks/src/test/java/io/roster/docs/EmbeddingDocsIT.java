@@ -68,7 +68,6 @@ class EmbeddingDocsIT {
 
   @Test
   void a_node_and_a_client_call_the_same_worker() throws Exception {
-    // @start region=calls
     try (var node = RosterNode.start(NodeOptions.loopback("a"), Counter.TYPE);
         var client =
             RosterClient.connect("localhost:" + node.linkAddress().getPort(), Counter.TYPE)) {
@@ -76,7 +75,6 @@ class EmbeddingDocsIT {
       int second = node.worker(Counter.TYPE, "ada").call(reply -> new Counter.Add(2, reply));
       assertThat(List.of(first, second)).containsExactly(1, 3);
     }
-    // @end
   }
 
   @Test

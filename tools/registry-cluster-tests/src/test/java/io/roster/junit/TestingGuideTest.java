@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/applications/testing.md}. */
+/** What {@code docs/applications/testing.md} says about workers. */
 class TestingGuideTest {
 
   static final class ShopModule implements RosterModule {
@@ -24,7 +24,6 @@ class TestingGuideTest {
   }
 
   @Nested
-  // @start region=first
   @RosterCluster(nodes = 3, modules = ShopModule.class)
   class BasketTest {
 
@@ -38,8 +37,6 @@ class TestingGuideTest {
       assertThat(basket.call(Read::new).items()).hasSize(count).contains("book");
     }
   }
-
-  // @end
 
   @RosterCluster(modules = ShopModule.class)
   @Test
@@ -69,7 +66,6 @@ class TestingGuideTest {
   }
 
   @RosterCluster(modules = ShopModule.class)
-  // @start region=clock
   @Test
   void a_basket_is_emptied_after_a_minute(TestCluster cluster) {
     var basket = cluster.worker(Basket.TYPE, "ada");
@@ -82,8 +78,6 @@ class TestingGuideTest {
     cluster.advance(Duration.ofSeconds(1));
     assertThat(basket.call(Read::new).items()).isEmpty();
   }
-
-  // @end
 
   @Test
   void baskets_run_only_on_nodes_with_their_role() {
