@@ -141,6 +141,9 @@ use_cache() {
       'drill '[a-z]* | 'bench workers' | 'bench names') cache_is_wanted && train_in_foreground || return 0 ;;
       drill* | bench*) return 0 ;;
       *)
+        if [ "$1" = demo ] && cache_is_wanted; then
+          echo "roster: the nodes start slowly until their AOT cache is trained; the demo does not wait for that" >&2
+        fi
         train_in_background
         return 0
         ;;

@@ -39,6 +39,9 @@ final class Demo {
   private boolean nameResolved;
   private String refusal = "";
 
+  /** The node on which the moderator has replied to the client of a. */
+  private String moderator = "";
+
   private Demo(DemoCluster cluster, Progress progress, Traffic traffic, RegistryChecks registry) {
     this.cluster = cluster;
     this.progress = progress;
@@ -49,6 +52,7 @@ final class Demo {
   /** All nodes must be running. */
   static DemoResult run(ChatInput input, DemoCluster cluster, Progress progress)
       throws InterruptedException {
+    progress.waitFor("the clients to connect and to take a lock");
     int faults = cluster.canSplit() ? 4 : 2;
     try (var left = cluster.client("a");
         var right = cluster.client("c");
@@ -77,6 +81,7 @@ final class Demo {
       failure = Optional.of(String.valueOf(e.getMessage()));
     }
     progress.step("the load stops; every room is read and compared with what was sent");
+    progress.waitFor("the last posts and the rooms");
     traffic.finish();
     double seconds = progress.seconds() - began;
     return new DemoResult(
@@ -94,6 +99,9 @@ final class Demo {
   }
 
   private void load() throws InterruptedException {
+    progress.step("a client calls the name \"moderator\"");
+    awaitModerator("a reply from the moderator", () -> true);
+    progress.detail("its owner is a process on %s; the other nodes stand by".formatted(moderator));
     progress.step(
         "%d senders post to %d rooms as fast as they can, through nodes a and c"
             .formatted(traffic.load().size(), Traffic.LOAD_ROOMS));
@@ -107,8 +115,11 @@ final class Demo {
     long rooms = roomsOn("b");
     progress.step("%s: node b dies with %d rooms".formatted(kill(List.of("b")), rooms));
     traffic.releaseInput();
-    var took = await("the rooms of b on other nodes", () -> roomsOn("b") == 0);
-    progress.detail("after %s they reply from other nodes: %s".formatted(took, placement()));
+    var took = awaitModerator("the moderator on another node", () -> !moderator.equals("b"));
+    progress.detail(
+        "after %s \"moderator\" has a new owner, a process on %s".formatted(took, moderator));
+    took = await("the rooms of b on other nodes", () -> roomsOn("b") == 0);
+    progress.detail("after %s the rooms reply from other nodes: %s".formatted(took, placement()));
     await("the leader to keep its lock", registry::leaderHasLock);
     lockKept = true;
     progress.detail(
@@ -125,6 +136,13 @@ final class Demo {
     try {
       var hasPosted = postsAgain(working);
       var took =
+          awaitModerator(
+              "a moderator on each side",
+              () -> !moderator.equals("c") && registry.moderatorVia("c").equals("c"));
+      progress.detail(
+          "after %s \"moderator\" has two owners, on %s and on c; voters would prevent that"
+              .formatted(took, moderator));
+      took =
           await(
               "all rooms on a and d",
               () ->
@@ -143,10 +161,6 @@ final class Demo {
               SHOW.toSeconds(),
               Traffic.sum(working) - workingBefore,
               Traffic.sum(cutOff) - cutOffBefore));
-      await("each side to grant the same name", registry::registerOnEachNode);
-      progress.detail(
-          "without a quorum, each side grants the name \"%s\" to a client"
-              .formatted(RegistryChecks.NAME));
     } finally {
       cluster.heal();
     }
@@ -156,24 +170,29 @@ final class Demo {
     progress.step("the network heals");
     traffic.releaseInput();
     var hasPosted = postsAgain(traffic.load());
-    var took = await("posts and rooms on c", () -> hasPosted.getAsBoolean() && roomsOn("c") > 0);
-    progress.detail("after %s c accepts posts and runs rooms again".formatted(took));
-    await("one owner of the name", registry::nameHasOneOwner);
+    var took = awaitModerator("one moderator", () -> registry.moderatorVia("c").equals(moderator));
     nameResolved = true;
     progress.detail(
-        "\"%s\" has one owner again, the client of %s; the other's lease has ended"
-            .formatted(RegistryChecks.NAME, registry.nodeOfOwner()));
+        "after %s \"moderator\" has one owner again: the clients of both sides reach the process on %s"
+            .formatted(took, moderator));
+    took = await("posts and rooms on c", () -> hasPosted.getAsBoolean() && roomsOn("c") > 0);
+    progress.detail("after %s c accepts posts and runs rooms again".formatted(took));
     Thread.sleep(SHOW);
   }
 
   private void killAll() throws InterruptedException {
+    registry.releaseLock(); // its lease would end with the nodes, and the leader become a zombie
     progress.step("%s: all nodes die at once".formatted(kill(SURVIVORS)));
     traffic.releaseInput();
     var hasPosted = postsAgain(traffic.load());
     progress.detail("only the SQLite file is left; a, c and d start again");
+    progress.waitFor("nodes a, c and d to be ready");
     cluster.start(SURVIVORS);
     progress.step("the nodes are ready");
-    var took = await("a reply from every room", hasPosted);
+    var took = awaitModerator("a new moderator", () -> true);
+    progress.detail(
+        "after %s \"moderator\" is owned by a new process on %s".formatted(took, moderator));
+    took = await("a reply from every room", hasPosted);
     progress.detail("after %s every room continues from its stored state".formatted(took));
     Thread.sleep(SHOW);
   }
@@ -192,16 +211,26 @@ final class Demo {
         before.entrySet().stream().allMatch(it -> it.getKey().acknowledged() > it.getValue() + 1);
   }
 
-  /** Returns how long it took. */
+  private String awaitModerator(String what, BooleanSupplier condition)
+      throws InterruptedException {
+    return await(
+        what,
+        () -> {
+          moderator = registry.moderatorVia("a");
+          return condition.getAsBoolean();
+        });
+  }
+
+  /** Returns the time since the latest step. */
   private String await(String what, BooleanSupplier condition) throws InterruptedException {
-    double began = progress.seconds();
+    progress.waitFor(what);
     refusal = "";
     if (!Poll.everyMillis(50).until(RECOVERY_TIMEOUT, () -> holds(condition))) {
       throw new IllegalStateException(
           "expected %s within %d s, got: %s"
               .formatted(what, RECOVERY_TIMEOUT.toSeconds(), placement() + refusal));
     }
-    return String.format(Locale.ROOT, "%.1f s", progress.seconds() - began);
+    return String.format(Locale.ROOT, "%.1f s", progress.secondsOfStep());
   }
 
   /** The registry may give up on a request before a slow cluster has recovered. */

@@ -19,14 +19,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code roster demo}: chat rooms that survive a killed node, a network split, and all nodes
- * killed.
+ * {@code roster demo}: a named process and chat rooms through a killed node, a network split, and
+ * all nodes killed.
  */
 @Command(
     name = "demo",
     description =
-        "Puts load on a chat while a node is killed, the network splits, and all nodes are killed."
-            + " Exits with 0 if no post was lost, duplicated or reordered.")
+        "Follows a named process and a chat under load while a node is killed, the network splits, and all nodes are killed."
+            + " Exits with 0 if the name has one owner again, and no post was lost, duplicated or reordered.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DemoCommand implements RosterCommand {
 
@@ -95,10 +95,12 @@ public final class DemoCommand implements RosterCommand {
     var out = spec.commandLine().getOut();
     var steps = json ? spec.commandLine().getErr() : out;
     steps.printf(
-        "A chat with one worker for each room. Each node is a JVM on this machine.%n"
-            + "The nodes store the rooms in one SQLite file.%n"
+        "A chat on four nodes without voters. Each node is a JVM on this machine.%n"
+            + "One process in the cluster owns the name \"moderator\", and clients call it by that name.%n"
+            + "Each room is a worker: a named process whose state is stored, here in one SQLite file.%n"
             + "The input has %d posts in %d rooms; a part of it is sent during each fault.%n%n",
         chat.posts(), chat.rooms().size());
+    steps.flush();
     try (var cluster = new DemoCluster(network(steps), folder, heapMegabytes)) {
       if (!noSplit && !cluster.canSplit()) {
         cluster.relayTraffic();
@@ -106,11 +108,14 @@ public final class DemoCommand implements RosterCommand {
       DemoResult result;
       String admin;
       try (var progress = new Progress(steps, !json && isTerminal())) {
-        progress.step("nodes a, b, c and d start");
+        progress.step("node a starts");
+        progress.waitFor("node a to be ready");
         cluster.start(List.of("a"));
         admin = cluster.admin("a");
         progress.detail("watch the cluster in a browser:");
         progress.detail(page(admin, cluster));
+        progress.step("nodes b, c and d start");
+        progress.waitFor("nodes b, c and d to be ready");
         cluster.start(List.of("b", "c", "d"));
         result = Demo.run(chat, cluster, progress);
       }

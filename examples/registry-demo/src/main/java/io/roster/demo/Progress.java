@@ -12,25 +12,57 @@ final class Progress implements AutoCloseable {
 
   private static final String CLEAR_LINE = "\r\u001b[K";
   private static final int REDRAWS_PER_SECOND = 2;
+  private static final int REMINDER_SECONDS = 3;
 
   private final PrintWriter out;
   private final boolean isTerminal;
   private final long beganNanos = System.nanoTime();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private long shown;
+  private double stepBegan;
+  private String awaited = "";
+  private boolean hasPrinted;
 
   Progress(PrintWriter out, boolean isTerminal) {
     this.out = out;
     this.isTerminal = isTerminal;
+    var _ =
+        timer.scheduleWithFixedDelay(
+            this::remind, REMINDER_SECONDS, REMINDER_SECONDS, TimeUnit.SECONDS);
   }
 
   synchronized void step(String text) {
-    print(String.format(Locale.ROOT, "%5.1f s  %s%n", seconds(), text));
+    stepBegan = seconds();
+    line(String.format(Locale.ROOT, "%5.1f s  %s", stepBegan, text));
   }
 
   /** Prints a result of the latest step. */
   synchronized void detail(String text) {
-    print("         " + text + System.lineSeparator());
+    line("         " + text);
+  }
+
+  /** Until the next step or detail, a reminder names this whenever the output has been silent. */
+  synchronized void waitFor(String what) {
+    awaited = what;
+  }
+
+  synchronized void remind() {
+    if (!hasPrinted && !awaited.isEmpty()) {
+      print(String.format(Locale.ROOT, "%5.1f s  ... waiting for %s%n", seconds(), awaited));
+      hasPrinted = true;
+    } else {
+      hasPrinted = false;
+    }
+  }
+
+  private void line(String text) {
+    print(text + System.lineSeparator());
+    awaited = "";
+    hasPrinted = true;
+  }
+
+  synchronized double secondsOfStep() {
+    return seconds() - stepBegan;
   }
 
   double seconds() {

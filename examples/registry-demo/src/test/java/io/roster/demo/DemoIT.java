@@ -58,6 +58,14 @@ class DemoIT {
     assertThat(result.get("stored").getAsInt()).isEqualTo(304);
     assertThat(result.getAsJsonObject("load").get("merged").getAsLong()).isZero();
     assertThat(err.toString()).contains("c refuses posts");
+    assertThat(err.toString())
+        .containsSubsequence(
+            "its owner is a process on",
+            "kill -9",
+            "\"moderator\" has a new owner",
+            "\"moderator\" has two owners",
+            "\"moderator\" has one owner again",
+            "\"moderator\" is owned by a new process");
   }
 
   private CompletableFuture<Integer> start(String... arguments) {

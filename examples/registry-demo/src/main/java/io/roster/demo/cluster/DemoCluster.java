@@ -7,6 +7,7 @@ import com.google.common.io.Closer;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.demo.chat.ChatRoom;
+import io.roster.demo.chat.Moderator;
 import io.roster.net.client.RosterClient;
 import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.config.HostPort;
@@ -107,8 +108,14 @@ public final class DemoCluster implements AutoCloseable {
     arguments.add("--token-file=" + temporary.resolve("token"));
     arguments.add("--ready-within=" + READY_TIMEOUT.toSeconds());
     arguments.add("--store=jdbc:sqlite:" + temporary.resolve("chat.db"));
+    // The moderator begins on b, which the demo kills first, and on any node after a restart.
+    boolean mayBegin = name.equals("b") || started() == NODES.size();
     // The last -Xmx takes effect. A killed node does not delete its copy of SQLite's library.
-    var options = List.of("-Xmx" + heapMegabytes + "m", "-Dorg.sqlite.tmpdir=" + temporary);
+    var options =
+        List.of(
+            "-Xmx" + heapMegabytes + "m",
+            "-Dorg.sqlite.tmpdir=" + temporary,
+            "-D" + Moderator.MAY_BEGIN + "=" + mayBegin);
     if (network.isEmpty()) {
       arguments.add("--port=" + (relay.isPresent() ? ports.of(name) : 0));
       return nodes
@@ -145,6 +152,7 @@ public final class DemoCluster implements AutoCloseable {
         .withoutDiscovery() // outside the namespaces, the nodes' addresses may belong to other
         // hosts
         .module(ChatRoom.TYPE)
+        .module(Moderator::install)
         .connect();
   }
 
