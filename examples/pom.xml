@@ -6,12 +6,12 @@
 
   <!-- Builds Roster and the first tutorial's example in one command. No example depends on this file. -->
   <groupId>com.example</groupId>
-  <artifactId>roster-and-rooms</artifactId>
+  <artifactId>roster-and-greeter</artifactId>
   <version>1.0</version>
   <packaging>pom</packaging>
 
   <modules>
     <module>..</module>
-    <module>rooms</module>
+    <module>greeter</module>
   </modules>
 </project>

@@ -1,10 +1,9 @@
-// The example of the README: calls a named process from a client, through a split and its heal.
+// Calls a named process from a client, through a split and a heal of a cluster without voters.
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.ReplyTo;
 import io.roster.junit.TestCluster;
 import io.roster.node.RosterNode;
 
-// @start region=program
 record Greet(ReplyTo<String> reply) {}
 
 void greeter(ProcessContext self) {
@@ -31,4 +30,3 @@ void main() {
     IO.println("healed:    " + greeter.call(Greet::new));
   }
 }
-// @end

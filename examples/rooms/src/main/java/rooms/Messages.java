@@ -19,13 +19,11 @@ public final class Messages {
     }
   }
 
-  // @start region=messages
   public record Say(Post post, ReplyTo<Line> reply) {}
 
   static void install(ModuleContext context) {
     context.message("line", Line.class).message("say", Say.class).message("open", Open.class);
   }
-  // @end
 
   /** The global name of a room, and its topic. */
   static String nameOf(String room) {

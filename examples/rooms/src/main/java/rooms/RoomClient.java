@@ -23,7 +23,6 @@ record RoomClient(RosterClient client, String room) {
     return this;
   }
 
-  // @start region=calls
   Line say(String text) {
     var post = Post.newBuilder().setText(text).build();
     var process = client.<Say>ref(Messages.nameOf(room));
@@ -33,5 +32,4 @@ record RoomClient(RosterClient client, String room) {
   void listen(Consumer<Line> listener) {
     client.subscribe(Messages.nameOf(room), Line.class, listener);
   }
-  // @end
 }

@@ -19,7 +19,6 @@ public class RoomsModule implements NodeModule {
     Messages.install(context);
   }
 
-  // @start region=processes
   @Override
   public void start(RosterNode node) {
     var supervisor = node.system().start(DynamicSupervisor.create().withChildrenMax(10_000));
@@ -52,5 +51,4 @@ public class RoomsModule implements NodeModule {
           }
         });
   }
-  // @end
 }
