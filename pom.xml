@@ -94,7 +94,7 @@
       --sun-misc-unsafe-memory-access=allow
       --enable-native-access=ALL-UNNAMED
     </roster.jvm.flags>
-    <!-- Heap, collector and compiler of a node, for the launcher and the image. The heap is fixed at its maximum, whoever sets that. Loading classes starts no collection. A method is compiled after 16 calls instead of 256, however many others wait. -->
+    <!-- Heap, collector and compiler of a node, for the launcher and the image. The heap is fixed at its maximum, whoever sets that. Loading classes starts no collection. A method is compiled after 16 calls instead of 256, but later while others wait, as they do during the start. -->
     <roster.jvm.node>
       -XX:+UseG1GC
       -XX:InitialRAMPercentage=100
@@ -106,7 +106,7 @@
       -XX:Tier3InvocationThreshold=16
       -XX:Tier3MinInvocationThreshold=8
       -XX:Tier3CompileThreshold=200
-      -XX:Tier3LoadFeedback=100000
+      -XX:Tier3LoadFeedback=1
     </roster.jvm.node>
     <!-- Tests tagged "full", "slow" or "smoke" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
     <excludedGroups>full,slow,compatibility</excludedGroups>

@@ -125,13 +125,15 @@ has_few_processors() {
 # tune_node CLASS_PATH ARGUMENT...: after read_user_options, sets the options of a node that node.args cannot hold:
 #
 #   pages         huge pages, if Linux offers them. Elsewhere, the option is an error or prints a warning
-#   compiler      only the quick compiler, for a node without modules on few processors. Its code then counts no branches
-#                 for the optimizing compiler, which would need minutes of full load to pay off
+#   compiler      on few processors, only the quick compiler for a node without modules. Its code then counts no branches
+#                 for the optimizing compiler, which would need minutes of full load to pay off. Otherwise "late_compiler"
+#   late_compiler on few processors, ten times the JDK's thresholds for the optimizing compiler. With the JDK's own, it
+#                 takes half of the processors for code that hardly runs
 #   tls_compiler  the value of "compiler" if this node has certificates
 #   only_voters   "yes" for a node that probably has voters and no workers, so that it needs no Hazelcast
 tune_node() {
   local has_modules=''
-  pages='' compiler='' tls_compiler='' only_voters=''
+  pages='' compiler='' late_compiler='' tls_compiler='' only_voters=''
   ! may_load_modules "$@" || has_modules=yes
   case $has_modules$2 in
     node) [ -z "${ROSTER_QUORUM_VOTERS:-}" ] && ! may_set --quorum voters "${@:2}" || only_voters=yes ;;
@@ -140,7 +142,12 @@ tune_node() {
   if [[ -z $chooses_pages && ${collector:-G1} = G1 ]] && grep -qE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
     pages=-XX:+UseTransparentHugePages
   fi
-  if [ -z "$chooses_compiler$has_modules" ] && has_few_processors; then
+  has_few_processors || return 0
+  if [ -z "$chooses_tiers" ] && ! grep -qE '^[^#]*(Tier4|CompileThresholdScaling)' "$node_args"; then
+    late_compiler=$(printf -- '-XX:Tier4%s ' InvocationThreshold=50000 MinInvocationThreshold=6000 CompileThreshold=150000 BackEdgeThreshold=400000)
+  fi
+  compiler=$late_compiler
+  if [ -z "$chooses_compiler$has_modules" ]; then
     compiler=-XX:TieredStopAtLevel=1
     [ -n "$chooses_code_cache" ] || compiler+=' -XX:ReservedCodeCacheSize=240m' # the usual size, which the first option would reduce
     if can_limit_compiler; then tls_compiler=$(cryptography_options); else tls_compiler=$compiler; fi

@@ -147,6 +147,24 @@ class LaunchersIT {
 
   @ParameterizedTest
   @CsvSource({
+    "checkout, node --module a.jar, PROCESSORS, 4, true",
+    "checkout, node --module a.jar, PROCESSORS, 5, false",
+    "checkout, node --certs a, PROCESSORS, 2, false",
+    "bin/archive, cluster --module a.jar, PROCESSORS, 2, true",
+    "bin/archive, node, JAVA_TOOL_OPTIONS, -XX:TieredStopAtLevel=4, true",
+    "bin/archive, node --module a.jar, JAVA_TOOL_OPTIONS, -XX:Tier4CompileThreshold=9, false",
+    "image, node, ROSTER_MODULES, a.jar, true"
+  })
+  void a_small_node_with_the_optimizing_compiler_uses_it_only_for_hot_code(
+      String launcher, String command, String variable, String value, boolean isLate)
+      throws Exception {
+    String options = run(launcher, command, Map.of(variable, value, "PROBE", PRINT_OPTIONS));
+
+    assertThat(options.contains("Tier4InvocationThreshold=50000")).as(options).isEqualTo(isLate);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "checkout, node --certs a, PROCESSORS, 4, true",
     "checkout, node --certs a, PROCESSORS, 5, false",
     "checkout, node --certs a --module a.jar, PROCESSORS, 2, false",

@@ -41,7 +41,9 @@ public enum JvmKind {
     if (this != PLAIN) {
       options.addAll(split(read(properties.apply("roster.node.args"))));
     }
-    if (this == REGISTRY) {
+    if (this == NODE) {
+      options.addAll(split(properties.apply("roster.modules.options")));
+    } else if (this == REGISTRY) {
       options.addAll(split(properties.apply("roster.registry.options")));
     } else if (this == TLS_REGISTRY) {
       options.addAll(split(properties.apply("roster.registry.tls.options")));

@@ -18,7 +18,7 @@ class JvmKindTest {
   }
 
   @Test
-  void only_a_registry_gets_the_extra_options_and_a_peer_gets_none(@TempDir Path folder)
+  void each_kind_of_node_gets_its_own_options_and_a_peer_gets_none(@TempDir Path folder)
       throws Exception {
     Path node = Files.writeString(folder.resolve("node"), "-Da # not -Dc\n\n   -Db\n");
 
@@ -26,6 +26,8 @@ class JvmKindTest {
         Map.of(
             "roster.node.args",
             node.toString(),
+            "roster.modules.options",
+            "-Dlate",
             "roster.registry.options",
             "-Dextra",
             "roster.registry.tls.options",
@@ -33,7 +35,7 @@ class JvmKindTest {
 
     assertThat(JvmKind.REGISTRY.options(properties::get)).endsWith("-Da", "-Db", "-Dextra");
     assertThat(JvmKind.TLS_REGISTRY.options(properties::get)).endsWith("-Da", "-Db", "-Dtls");
-    assertThat(JvmKind.NODE.options(properties::get)).endsWith("-Da", "-Db");
+    assertThat(JvmKind.NODE.options(properties::get)).endsWith("-Da", "-Db", "-Dlate");
     assertThat(JvmKind.PLAIN.options(properties::get))
         .isEqualTo(JvmKind.REGISTRY.options(_ -> null));
   }
