@@ -5,6 +5,7 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
+import io.roster.core.machine.Ticks;
 import io.roster.core.time.Timers;
 import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.message.LogMessage;
@@ -123,7 +124,7 @@ final class LocalVoter {
 
   private void tick(LogVoter voter) {
     if (!voter.isClosed()) {
-      context.scheduler().after(LogVoter.TICK, () -> tick(voter));
+      context.scheduler().after(Ticks.delay(context.scheduler(), LogVoter.TICK), () -> tick(voter));
       voter.tick();
     }
   }
@@ -132,7 +133,7 @@ final class LocalVoter {
   private void reportWhileBusy(LogVoter voter) {
     if (!voter.isClosed()) {
       Timers timers = viewThread instanceof Part part ? part.timers() : viewThread;
-      timers.after(BUSY_PERIOD, () -> reportWhileBusy(voter));
+      timers.after(Ticks.delay(viewThread, BUSY_PERIOD), () -> reportWhileBusy(voter));
       voter.busyNotice(viewThread.nowNanos()).ifPresent(announcer);
     }
   }

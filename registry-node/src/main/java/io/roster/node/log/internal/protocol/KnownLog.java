@@ -30,6 +30,7 @@ public final class KnownLog {
   private volatile Seen seen;
   private volatile List<NodeName> voters;
   private volatile Set<NodeName> dissenters = Set.of();
+  private int changes;
   private Runnable onChange = () -> {};
 
   public KnownLog(NodeName self, List<NodeName> wish, Seen remembered, boolean isFirstStart) {
@@ -58,8 +59,14 @@ public final class KnownLog {
     return dissenters;
   }
 
-  public void setDissenters(Set<NodeName> nodes) {
+  /** Grows with each change of the log or of the dissenters. */
+  synchronized int changes() {
+    return changes;
+  }
+
+  public synchronized void setDissenters(Set<NodeName> nodes) {
     dissenters = nodes;
+    changes++;
   }
 
   /** Runs the listener now and after each change of {@link #seen}. It must not block. */
@@ -107,9 +114,10 @@ public final class KnownLog {
     copies.remove(voter);
   }
 
-  private void set(Seen next) {
+  private synchronized void set(Seen next) {
     voters = votersOf(next);
     seen = next;
+    changes++;
     onChange.run();
   }
 }

@@ -58,6 +58,8 @@ public final class LogClient implements ReplicatedLog {
 
   private Lineage lineage = Lineage.NONE;
   private long position;
+  private long tickedPosition;
+  private int tickedKnown;
   private long unacknowledgedBytes;
   private long followedNanos;
   private long submittedNanos;
@@ -147,8 +149,13 @@ public final class LogClient implements ReplicatedLog {
 
   public void tick() {
     long now = scheduler.nowNanos();
-    present.forgetSilent();
-    chooseSource();
+    int known = present.known.changes();
+    // Each new status has had its effect already.
+    if (present.forgetSilent() || position != tickedPosition || known != tickedKnown) {
+      tickedPosition = position;
+      tickedKnown = known;
+      chooseSource();
+    }
     proposals.expire(
         now, status.isStoppedByTrouble() ? FAILED_DISKS_NANOS : Long.MAX_VALUE, status::obstacle);
     if (hasGap || now - followedNanos >= REPEAT_NANOS) {

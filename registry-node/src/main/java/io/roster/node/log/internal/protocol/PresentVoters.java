@@ -52,10 +52,11 @@ public final class PresentVoters {
     statuses.remove(voter);
   }
 
-  public void forgetSilent() {
+  /** Returns whether it has forgotten any. */
+  public boolean forgetSilent() {
     long now = clock.nowNanos();
     heardAt.values().removeIf(at -> now - at > SILENCE_NANOS);
-    statuses.keySet().retainAll(heardAt.keySet());
+    return statuses.keySet().retainAll(heardAt.keySet());
   }
 
   /** By name. */

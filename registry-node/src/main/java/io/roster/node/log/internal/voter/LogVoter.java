@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.machine.Ticks;
 import io.roster.node.log.internal.file.UnusableLogException;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Busy;
@@ -50,7 +51,7 @@ public final class LogVoter {
   private Optional<OpenVoter> open = Optional.empty();
   private volatile Status announced;
   private volatile long tickedNanos;
-  private long repeatedNanos;
+  private long repeatNanos;
   private long failedNanos;
   private String fatal = "";
   private boolean isSick;
@@ -69,8 +70,9 @@ public final class LogVoter {
     watch = new DiskWatch(context.scheduler());
     divergence = new DivergenceMark(context.folder());
     announced = Status.unusable(context.wish(), "");
-    repeatedNanos = context.scheduler().nowNanos();
-    failedNanos = repeatedNanos - REOPEN_NANOS;
+    long now = context.scheduler().nowNanos();
+    repeatNanos = now + PresentVoters.STATUS_PERIOD_NANOS;
+    failedNanos = now - REOPEN_NANOS;
     if (context.folder().isEmpty()) {
       LOG.warn(
           "{}: this voter has no data directory. If most voters restart, confirmed changes can be lost",
@@ -116,10 +118,14 @@ public final class LogVoter {
             openStore();
           }
           open.ifPresent(OpenVoter::tick);
-          present.forgetSilent();
-          review();
-          if (now - repeatedNanos >= PresentVoters.STATUS_PERIOD_NANOS) {
-            repeatedNanos = now;
+          boolean repeats = now >= repeatNanos;
+          if (present.forgetSilent() || repeats || !isSettled()) {
+            review();
+          } else {
+            open.ifPresent(it -> it.reviewLeadership(distances, givesWay(), holdsTime));
+          }
+          if (repeats) {
+            repeatNanos = Ticks.next(now, PresentVoters.STATUS_PERIOD_NANOS);
             distances.ping(present.known.voters(), watch.lastSyncNanos(), givesWay());
             announce(); // The pings wait for it.
             open.ifPresent(it -> it.founder.repeat());
@@ -197,6 +203,11 @@ public final class LogVoter {
         own.digests());
     watch.run(divergence::sync); // After a failure, each attempt to open the store repeats it.
     closeStore();
+  }
+
+  /** Whether only another voter's status could give a {@link #review} something to do. */
+  private boolean isSettled() {
+    return !doubt.isOpen() && open.filter(OpenVoter::isSettled).isPresent();
   }
 
   private void review() {

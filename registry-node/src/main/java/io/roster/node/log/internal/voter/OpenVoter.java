@@ -71,6 +71,19 @@ final class OpenVoter {
     }
   }
 
+  /** Whether this voter follows a leader or leads, and needs no snapshot. */
+  boolean isSettled() {
+    return founder.isFree()
+        && leader().isPresent()
+        && raft.orElseThrow().neededSnapshot() == Long.MAX_VALUE;
+  }
+
+  /** The part of a review that cannot wait: a leader ends leases, and notices its isolation. */
+  void reviewLeadership(VoterDistances distances, boolean givesWay, boolean holdsTime) {
+    raft.filter(RaftHost::leads)
+        .ifPresent(it -> it.review(rules(), distances, givesWay, holdsTime));
+  }
+
   /** Starts, stops or continues Raft after an input. */
   void proceed() {
     if (raft.filter(it -> it.isCurrent() && it.hasLostSeat()).isPresent()) {

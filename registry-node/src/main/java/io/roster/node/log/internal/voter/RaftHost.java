@@ -138,6 +138,10 @@ final class RaftHost {
     return leading().map(RaftLeader::lags).orElse(Map.of());
   }
 
+  boolean leads() {
+    return leading().isPresent();
+  }
+
   private Optional<RaftLeader> leading() {
     return Optional.ofNullable(node.state().leaderState() == null ? null : lastTerm);
   }
@@ -150,7 +154,7 @@ final class RaftHost {
           hasLostSeat |= past.index() > store.lastIndex();
       case Busy(int term) when term == node.state().term() -> heard(from.name());
       case Follow follow -> run(() -> replica.follow(node.state().log(), from.name(), follow));
-      case Batch batch when leading().isPresent() -> leading().orElseThrow().add(batch);
+      case Batch batch when leads() -> leading().orElseThrow().add(batch);
       case Batch batch when batch.proposer().equals(from) ->
           leader().ifPresent(it -> sender.send(it, batch));
       default -> {}
@@ -185,6 +189,10 @@ final class RaftHost {
   }
 
   void tick() {
+    if (leader().isPresent()) {
+      ledNanos = context.scheduler().nowNanos();
+      timing.leaderKnown();
+    }
     timing.takeDueHeartbeat().ifPresent(this::run);
   }
 
@@ -195,7 +203,6 @@ final class RaftHost {
   }
 
   void review(SeatRules rules, VoterDistances distances, boolean givesWay, boolean holdsTime) {
-    long now = context.scheduler().nowNanos();
     boolean lacksSoundMajority =
         rules.present().hasTrouble()
             && rules.present().summary(Optional.empty(), Optional.empty()).isStoppedByTrouble();
@@ -205,11 +212,7 @@ final class RaftHost {
     timing.expectRoundTrip(distances.tripNanos());
     // With both delays, commands would fail before the election ends.
     isReluctant = givesWay && !lacksSoundMajority;
-    replica.review(now);
-    if (leader().isPresent()) {
-      ledNanos = now;
-      timing.leaderKnown();
-    }
+    replica.review(context.scheduler().nowNanos());
     run(() -> repairs.repeatVoteRequest(rules.present()));
     run(repairs::stepDownWithoutMajority);
     leading()
