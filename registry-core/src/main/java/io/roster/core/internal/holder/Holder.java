@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * One run of the code that holds a name, a lock or a term. It becomes a zombie if it has not ended
@@ -21,6 +22,12 @@ public final class Holder {
 
   private static final int NAMES_SHOWN = 3;
 
+  private record Name(String value, long token) {
+    String shown() {
+      return value + " (token " + token + ")";
+    }
+  }
+
   private final ZombieWatch watch;
   private final HolderKind kind;
   private final Supplier<String> code;
@@ -28,7 +35,7 @@ public final class Holder {
   private final long id;
 
   // Guarded by this.
-  private final List<String> names = new ArrayList<>(1);
+  private final List<Name> names = new ArrayList<>(1);
   private long lostNanos;
   private String reason = "";
   private boolean isStopping;
@@ -50,9 +57,9 @@ public final class Holder {
 
   /** Adds a name, or a lock with its prefix. */
   public synchronized void own(String name, long token) {
-    String shown = name + " (token " + token + ")";
-    if (names.size() < NAMES_SHOWN && !names.contains(shown)) {
-      names.add(shown);
+    var owned = new Name(name, token);
+    if (names.size() < NAMES_SHOWN && !names.contains(owned)) {
+      names.add(owned);
     }
     note(Fact.OWNS, name, token, code);
   }
@@ -60,12 +67,12 @@ public final class Holder {
   /** The code has given the name up, and may run on. */
   synchronized void release(String name) {
     if (!isStopping) {
-      names.removeIf(it -> it.startsWith(name + " (token "));
+      names.removeIf(it -> it.value.equals(name));
       note(Fact.RELEASES, name, 0, () -> "");
     }
   }
 
-  /** The code is told to end. It counts as the owner of its names until it has. */
+  /** Ignores further releases, because a process that must exit uses its names until it does. */
   synchronized void keepNames() {
     isStopping = true;
   }
@@ -147,6 +154,10 @@ public final class Holder {
     }
   }
 
+  synchronized boolean isLost() {
+    return isLost;
+  }
+
   HolderKind kind() {
     return kind;
   }
@@ -159,7 +170,7 @@ public final class Holder {
     return new StaleCode(
         kind,
         kind == HolderKind.PROCESS ? code.get() : "",
-        String.join(", ", names),
+        names.stream().map(Name::shown).collect(Collectors.joining(", ")),
         reason,
         Duration.ofNanos(watch.ticker.nowNanos() - lostNanos).toMillis(),
         stack);

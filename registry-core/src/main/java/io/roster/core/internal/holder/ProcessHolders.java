@@ -33,6 +33,15 @@ public final class ProcessHolders {
     return watch.journal != null;
   }
 
+  public boolean has(Pid pid) {
+    return holders.containsKey(pid);
+  }
+
+  /** The number of processes that have exited while their code still runs. */
+  public int countKilled() {
+    return (int) holders.values().stream().filter(Holder::isLost).count();
+  }
+
   /** The code of a living process runs for this name until it exits or releases the name. */
   public void owns(Pid pid, String name, long token) {
     living.apply(pid).map(code -> holder(pid, code)).ifPresent(it -> it.own(name, token));
@@ -43,7 +52,7 @@ public final class ProcessHolders {
     }
   }
 
-  /** A living process has lost the name, and is told to exit. */
+  /** A living process has lost the name, and is about to get an exit signal. */
   public void loses(Pid pid, String name, long token) {
     owns(pid, name, token);
     Optional.ofNullable(holders.get(pid)).ifPresent(Holder::keepNames);

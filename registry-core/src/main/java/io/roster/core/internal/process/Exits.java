@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -42,9 +41,6 @@ final class Exits {
    */
 
   private final ProcessRuntime system;
-
-  /** Dead processes whose code still runs. */
-  private final Set<ProcessCell> zombies = ConcurrentHashMap.newKeySet();
 
   /** Counts the exits in progress: a process leaves the table before its monitors fire. */
   private final LongAdder finishing = new LongAdder();
@@ -73,10 +69,6 @@ final class Exits {
 
   Exits(ProcessRuntime system) {
     this.system = system;
-  }
-
-  int zombies() {
-    return zombies.size();
   }
 
   /** Terminates {@code cell}, unless it is dead, and propagates the exit over its links. */
@@ -352,7 +344,6 @@ final class Exits {
       system.holders.returned(pid);
       return;
     }
-    zombies.add(cell);
     system.holders.killed(
         pid,
         new ProcessHolders.Code(() -> cell.label(label) + " " + pid, cell::thread),
@@ -361,14 +352,10 @@ final class Exits {
           String names = zombie.names().isEmpty() ? "" : ", the owner of " + zombie.names();
           system.report(new ProcessReport.Zombie(pid, cell.label(label) + names, zombie.stack()));
         });
-    if (cell.thread().isEmpty()) {
-      zombies.remove(cell);
-    }
   }
 
   /** Called when the code of a dead process has returned. */
   void codeReturned(ProcessCell cell) {
-    zombies.remove(cell);
     system.holders.returned(cell.pid());
     cell.stopAlarm();
   }

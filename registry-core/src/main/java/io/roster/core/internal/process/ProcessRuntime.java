@@ -425,7 +425,7 @@ public final class ProcessRuntime implements ProcessSystem {
         names.size(),
         aliases.size(),
         gateway.size() + remoteLinks.size(),
-        exits.zombies(),
+        holders.countKilled(),
         refused.sum(),
         expired.sum());
   }

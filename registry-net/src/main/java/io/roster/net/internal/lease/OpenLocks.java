@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * has learnt of the end in any way.
  */
 public final class OpenLocks {
-  private static final String PREFIX = "$lock/";
+  /** Turns the name of a lock into the global name under which the nodes store it. */
+  public static final String PREFIX = "$lock/";
 
   private final ZombieWatch zombies;
   private final CheckPace checks;

@@ -4,6 +4,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
 import io.roster.net.codec.internal.collection.PackedMetadata;
+import io.roster.net.internal.lease.OpenLocks;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public record Claim(
    */
   public static final String FENCE = "fence";
 
-  public static final String LOCK_PREFIX = "$lock/";
+  public static final String LOCK_PREFIX = OpenLocks.PREFIX;
 
   /** Orders by longest tenure, then by latest owner. */
   public static final Comparator<Claim> OLDER_FIRST =

@@ -29,7 +29,7 @@ public final class OwnerCode {
   /** Lookups show {@code now} instead of {@code before}. */
   public void changed(Optional<Claim> before, Optional<Claim> now) {
     if (!before.map(Claim::owner).equals(now.map(Claim::owner))) {
-      before.filter(this::isOfProcess).ifPresent(this::ended);
+      before.filter(it -> isLocal(it.owner())).ifPresent(this::ended);
     }
     if (holders.isInDrill()) {
       now.filter(this::isOfProcess).ifPresent(this::granted);
@@ -41,16 +41,21 @@ public final class OwnerCode {
   }
 
   private void ended(Claim claim) {
-    if (!system.isAlive(claim.owner())) {
-      holders.leaves(claim.owner(), claim.name().value(), claim.epoch());
-    } else if (NodeCondition.of(system).obstacle().orElse(null) instanceof ExitReason.QuorumLost) {
+    Pid owner = claim.owner();
+    boolean isAlive = system.isAlive(owner);
+    if (isAlive
+        && NodeCondition.of(system).obstacle().orElse(null) instanceof ExitReason.QuorumLost) {
       stopping(claim);
-    } else {
-      holders.releases(claim.owner(), claim.name().value());
+    } else if (holders.has(owner) && isOfProcess(claim)) { // the second check takes a monitor
+      if (isAlive) {
+        holders.releases(owner, claim.name().value());
+      } else {
+        holders.leaves(owner, claim.name().value(), claim.epoch());
+      }
     }
   }
 
-  /** The owner is told to exit. It can trap that for a moment. */
+  /** The owner is about to get an exit signal. If it traps that, it keeps running for a moment. */
   public void stopping(Claim lost) {
     if (isOfProcess(lost)) {
       holders.loses(lost.owner(), lost.name().value(), lost.epoch());
