@@ -106,14 +106,12 @@ class EmbeddingDocsIT {
 
   @Test
   void a_declared_worker_has_a_typed_reference() throws Exception {
-    // @start region=declared
     var type = WorkerType.of("total", Counter.class, String.class, (_, _) -> new Counter());
     try (var node = RosterNode.start(NodeOptions.loopback("a"), type)) {
       var _ = node.fleet().start("visitors", type, "");
       int total = node.worker(type, "visitors").call(reply -> new Counter.Add(1, reply));
       assertThat(total).isEqualTo(1);
     }
-    // @end
   }
 
   @Test
@@ -134,13 +132,11 @@ class EmbeddingDocsIT {
     // @end
     try (var node = RosterNode.start(options, Counter.TYPE)) {
       String addresses = "localhost:" + node.linkAddress().getPort();
-      // @start region=client
       var client =
           RosterClient.builder("shop", clientSecret)
               .addresses(addresses)
               .module(Counter.TYPE)
               .connect();
-      // @end
       try (client) {
         assertThat(client.whereis("counter/ada", TIMEOUT).orElseThrow()).isEmpty();
         assertThat(node.fleet().workers()).as("a lookup starts no worker").isEmpty();

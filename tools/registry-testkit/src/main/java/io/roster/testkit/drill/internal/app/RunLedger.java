@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Whose code runs for each name, lock and election, by the journals of all JVMs. It does no I/O and
@@ -63,7 +62,7 @@ final class RunLedger {
     if (event.isPresent()) {
       add(new Key(entry.jvm(), event.get().id()), event.get());
     } else {
-      endAll(it -> it.equals(entry.jvm()));
+      endAll(entry.jvm());
     }
   }
 
@@ -107,7 +106,6 @@ final class RunLedger {
           && last.name.equals(name)
           && last.has(rival)
           && now.minus(last.until).compareTo(RESOLUTION) < 0
-          && !overlaps.isEmpty()
           && overlaps.reversed().remove(last)) {
         open.put(name, last);
       } else {
@@ -162,8 +160,8 @@ final class RunLedger {
     }
   }
 
-  private void endAll(Predicate<Jvm> jvms) {
-    for (Key key : runs.keySet().stream().filter(it -> jvms.test(it.jvm)).toList()) {
+  private void endAll(Jvm jvm) {
+    for (Key key : runs.keySet().stream().filter(it -> it.jvm.equals(jvm)).toList()) {
       runs.computeIfPresent(key, (_, run) -> struck(run));
       end(key);
     }
