@@ -7,13 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Stopwatch;
-import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
-import io.roster.core.identity.Pid;
-import io.roster.core.internal.holder.StaleCode;
-import io.roster.core.server.CallFailure;
-import io.roster.core.time.Timers;
-import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
@@ -32,57 +25,22 @@ import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.RenewAll;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.RegistryWire;
-import io.roster.net.wire.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.PriorityBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The client's side of a lease and of what is built on leases and watches, with a scripted node and
- * clock.
- */
-@Timeout(120)
-class LeaseTest {
-  private static final Duration WAIT = Duration.ofMinutes(1);
-  private static final Pid OWNER = new Pid(new NodeId(new NodeName("a"), 1), 1);
-  private static final Result LOST = new Result.Failure(new CallFailure.Unknown("connection lost"));
-
-  private record Due(long nanos, Runnable action) {}
-
-  private final Queue<Due> timers =
-      new PriorityBlockingQueue<>(1, Comparator.comparingLong(Due::nanos));
-  private final List<RegistryRequest> sent = new CopyOnWriteArrayList<>();
-  private final Map<Class<?>, CompletableFuture<Result>> replies = new ConcurrentHashMap<>();
-  private final RegistryCalls calls =
-      new RegistryCalls(
-          (operation, _) -> receive(operation),
-          Optional::empty,
-          () -> this::moveOn,
-          () -> this.nowNanos,
-          this::after,
-          () -> this.isOnIoThread);
-  private volatile long nowNanos;
-  private int moves;
-  private boolean isOnIoThread;
+/** The client's side of a lease and of what is built on leases and watches. */
+class LeaseTest extends ScriptedNodeCase {
 
   @Test
   void a_lease_ends_one_time_to_live_after_it_sent_its_last_confirmed_renewal() {
@@ -111,7 +69,7 @@ class LeaseTest {
     for (int i = 0; i < 10; i++) {
       var held = new CompletableFuture<Result>();
       replies.put(Renew.class, held);
-      long sentNanos = timers.element().nanos;
+      long sentNanos = timers.element().nanos();
       nowNanos = sentNanos;
       advance(0);
       nowNanos = sentNanos + Renew.HOLD.toNanos();
@@ -200,7 +158,7 @@ class LeaseTest {
       leases.add(open());
     }
     for (int i = 0; i < 10; i++) {
-      nowNanos = timers.element().nanos;
+      nowNanos = timers.element().nanos();
       assertThat(leases).allMatch(it -> it.remaining().toMillis() >= 9_025);
       advance(0);
     }
@@ -596,100 +554,6 @@ class LeaseTest {
   }
 
   @Test
-  void a_deposed_leader_is_a_zombie_from_a_second_later_until_it_returns() {
-    var leader = new StubbornLeader();
-    Election election = elect(leader);
-    replies.put(Renew.class, completedFuture(LOST));
-    advance(9);
-    assertThat(leader.interrupted).succeedsWithin(WAIT);
-    assertThat(calls.zombies.count()).isZero();
-
-    advance(1);
-
-    assertThat(calls.zombies.list(9))
-        .singleElement()
-        .satisfies(
-            it ->
-                assertThat(it.describe()).startsWith("the leader of x (token 7) ran on for 1.0 s"),
-            it -> assertThat(it.frames()).anyMatch(at -> at.contains("StubbornLeader.lead")));
-    leader.mayReturn.complete(true);
-    await().atMost(WAIT).until(() -> calls.zombies.count() == 0);
-    election.close();
-  }
-
-  @Test
-  void a_deposed_leader_that_waits_in_a_close_is_no_zombie() {
-    var inner = new StubbornLeader();
-    Election other = elect(inner);
-    var outer = new CompletableFuture<Thread>();
-    Election election =
-        registry()
-            .elect(
-                "y",
-                Map.of(),
-                Duration.ofSeconds(10),
-                _ -> {
-                  outer.complete(Thread.currentThread());
-                  try {
-                    new CountDownLatch(1).await();
-                  } finally {
-                    other.close();
-                  }
-                });
-    assertThat(outer).succeedsWithin(WAIT);
-    replies.put(Renew.class, completedFuture(LOST));
-    replies.put(RenewAll.class, completedFuture(LOST));
-    advance(9);
-    await()
-        .atMost(WAIT)
-        .until(() -> Arrays.toString(outer.join().getStackTrace()).contains("Election.close"));
-
-    advance(5);
-
-    assertThat(calls.zombies.list(9)).map(StaleCode::names).containsExactly("x (token 7)");
-    inner.mayReturn.complete(true);
-    election.close();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"isAlive", "remaining", "ended", "unlock", "lock", "close"})
-  void the_lock_of_an_ended_lease_is_a_zombie_until_its_program_learns_of_the_end(String way) {
-    Lease lease = openWithLock();
-    replies.put(Renew.class, completedFuture(LOST));
-    advance(11);
-    assertThat(calls.zombies.count("lock")).isOne();
-
-    switch (way) {
-      case "isAlive" -> assertThat(lease.isAlive()).isFalse();
-      case "remaining" -> assertThat(lease.remaining()).isZero();
-      case "ended" -> assertThat(lease.ended()).isDone();
-      case "unlock" -> assertThatIllegalStateException().isThrownBy(() -> lease.unlock("x"));
-      case "lock" ->
-          assertThatIllegalStateException().isThrownBy(() -> lease.lock("x", Duration.ZERO));
-      default -> lease.close();
-    }
-
-    assertThat(calls.zombies.count()).isZero();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"4, 4", "60, 10", "0, 10"})
-  void a_holder_that_checks_its_lease_has_until_its_next_check_within_a_limit(int gap, int extra) {
-    Lease lease = openWithLock();
-    assertThat(lease.isAlive()).isTrue();
-    if (gap > 0) {
-      advance(gap);
-      assertThat(lease.isAlive()).isTrue();
-    }
-    replies.put(Renew.class, completedFuture(LOST));
-
-    advance(9 + extra);
-    assertThat(calls.zombies.count()).isZero();
-    advance(2);
-    assertThat(calls.zombies.count()).isOne();
-  }
-
-  @Test
   void closing_the_client_releases_the_lock_of_a_leader_only_when_that_has_returned() {
     var leader = new StubbornLeader();
     var _ = elect(leader);
@@ -796,34 +660,6 @@ class LeaseTest {
     return completedFuture(reply(new RegistryReply.Changes(List.of(entry), List.of(), true, 1)));
   }
 
-  private Election elect(StubbornLeader leader) {
-    replies.put(Acquire.class, completedFuture(reply(new Granted(7, false))));
-    Election election = registry().elect("x", Map.of(), Duration.ofSeconds(10), leader);
-    assertThat(leader.started).succeedsWithin(WAIT).isEqualTo(7L);
-    return election;
-  }
-
-  private static final class StubbornLeader implements Election.Leader {
-    final CompletableFuture<Long> started = new CompletableFuture<>();
-    final CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
-    final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
-
-    @Override
-    public void lead(long token) {
-      started.complete(token);
-      try {
-        new CountDownLatch(1).await();
-      } catch (InterruptedException e) {
-        interrupted.complete(true);
-        mayReturn.join();
-      }
-    }
-  }
-
-  private void moveOn() {
-    moves++;
-  }
-
   private long count(Class<?> kind) {
     return sent.stream().filter(kind::isInstance).count();
   }
@@ -835,54 +671,5 @@ class LeaseTest {
     replies.put(Audit.class, completedFuture(reply(lacks)));
     assertThat(lease.register("x", Map.of())).isTrue();
     return lease;
-  }
-
-  private Lease openWithLock() {
-    Lease lease = open();
-    replies.put(Acquire.class, completedFuture(reply(new Granted(7, false))));
-    assertThat(lease.lock("x", Duration.ZERO)).hasValue(7);
-    return lease;
-  }
-
-  private Lease open() {
-    return registry().lease(Duration.ofSeconds(10));
-  }
-
-  private ClusterRegistry registry() {
-    replies.put(Open.class, completedFuture(reply(new Opened("id", OWNER))));
-    return new SessionRegistry(calls, () -> nowNanos, "test");
-  }
-
-  private CompletableFuture<Result> receive(Operation operation) {
-    try {
-      var request = RegistryWire.REQUESTS.decode(((Operation.Registry) operation).request());
-      RegistryReply usual =
-          request instanceof RenewAll(var ids) && !replies.containsKey(Renew.class)
-              ? new Renewed(Collections.nCopies(ids.size(), new Done()))
-              : new Done();
-      var reply = replies.getOrDefault(request.getClass(), completedFuture(reply(usual)));
-      sent.add(request);
-      return reply;
-    } catch (WireException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  private static Result reply(RegistryReply reply) {
-    return new Result.Reply("", RegistryWire.REPLIES.encode(reply));
-  }
-
-  private Timers.Scheduled after(Duration delay, Runnable action) {
-    timers.add(new Due(nowNanos + delay.toNanos(), action));
-    return () -> false;
-  }
-
-  private void advance(int seconds) {
-    long end = nowNanos + Duration.ofSeconds(seconds).toNanos();
-    while (!timers.isEmpty() && timers.element().nanos <= end) {
-      nowNanos = timers.element().nanos;
-      timers.remove().action.run();
-    }
-    nowNanos = end;
   }
 }
