@@ -2,6 +2,7 @@ package io.roster.node;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.carrier.Carriers;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
@@ -63,6 +64,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
   /** A node that never gets ready must not keep dead holders alive. */
   private static final Duration STARTING_MAX = Duration.ofSeconds(30);
+
+  static {
+    Carriers.adviseOption(); // once for all nodes of a JVM, and never for a client
+  }
 
   RosterNode start() throws IOException, StoreException {
     startJdkTimer();

@@ -76,22 +76,29 @@ public final class Carriers implements Executor {
   }
 
   private static @Nullable Carriers create() {
-    if (!Jdk.IS_25_OR_NEWER || "jdk".equals(System.getProperty("roster.carriers"))) {
-      return null;
-    }
-    if (!VirtualThreads.canBeScheduled()) {
-      Module module = Carriers.class.getModule();
-      Loggers.of(Carriers.class)
-          .info(
-              "using the JDK's scheduler for processes; for faster messaging, start the JVM with"
-                  + " --add-opens java.base/java.lang={}",
-              module.isNamed() ? module.getName() : "ALL-UNNAMED");
+    if (!areWanted() || !VirtualThreads.canBeScheduled()) {
       return null;
     }
     var created = new Carriers(Runtime.getRuntime().availableProcessors());
     created.startBalancer();
     created.release();
     return created;
+  }
+
+  private static boolean areWanted() {
+    return Jdk.IS_25_OR_NEWER && !"jdk".equals(System.getProperty("roster.carriers"));
+  }
+
+  /** Logs the JVM option that the carriers need, if this JVM lacks it. */
+  public static void adviseOption() {
+    if (INSTANCE == null && areWanted()) {
+      Module module = Carriers.class.getModule();
+      Loggers.of(Carriers.class)
+          .info(
+              "using the JDK's scheduler for processes; for faster messaging, start the JVM with"
+                  + " --add-opens java.base/java.lang={}",
+              module.isNamed() ? module.getName() : "ALL-UNNAMED");
+    }
   }
 
   void startBalancer() {
