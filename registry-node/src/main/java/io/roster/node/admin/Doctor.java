@@ -68,6 +68,7 @@ public final class Doctor {
                 .filter(row -> up.stream().noneMatch(id -> row.pid().startsWith("<" + id + ".")))
                 .map(NameRow::name)
                 .toList(),
+            "name whose owner's node is down",
             "names whose owner's node is down"));
     checks.add(
         check(
@@ -76,6 +77,7 @@ public final class Doctor {
                 .filter(worker -> worker.node().isEmpty() && !worker.status().equals("idle"))
                 .map(NodeView.WorkerRow::name)
                 .toList(),
+            "worker that should run but does not",
             "workers that should run but do not"));
     checks.add(new Check("views agree", node.members().viewsAgree(), node.members().views()));
     checks.add(protocols(node.members().members().stream().filter(MemberRow::isUp).toList()));
@@ -105,7 +107,12 @@ public final class Doctor {
     List<String> missed = dead.stream().filter(name -> !gone.contains(name)).toList();
     List<String> accepted = dead.stream().filter(gone::contains).toList();
     List<String> suspects = namesIn("suspect", members);
-    var check = check("no dead nodes", missed, "nodes that have crashed or are cut off");
+    var check =
+        check(
+            "no dead nodes",
+            missed,
+            "node that has crashed or is cut off",
+            "nodes that have crashed or are cut off");
     return new Check(
         check.name(),
         check.ok(),
@@ -137,7 +144,11 @@ public final class Doctor {
             isDurable
                 ? "no known setting weakens the guarantees"
                 : String.join("; ", store.warnings())),
-        check("all working", store.outsiders(), "members that are up but not on the working side"));
+        check(
+            "all working",
+            store.outsiders(),
+            "member that is up but not on the working side",
+            "members that are up but not on the working side"));
   }
 
   static List<Check> examineMemory(StoredStates states) {
@@ -256,6 +267,7 @@ public final class Doctor {
     return check(
         "replicas equal",
         List.copyOf(owners.keySet()),
+        "name that differs between " + replicas.keySet(),
         "names that differ between " + replicas.keySet());
   }
 
@@ -278,7 +290,10 @@ public final class Doctor {
     }
     var check =
         check(
-            "protocols meet", incompatible, "pairs of protocol versions that have none in common");
+            "protocols meet",
+            incompatible,
+            "pair of protocol versions that have none in common",
+            "pairs of protocol versions that have none in common");
     var mixture =
         byVersion.size() == 1
             ? "all speak " + byVersion.firstKey()
@@ -301,10 +316,11 @@ public final class Doctor {
         + (names.size() > EXAMPLES_MAX ? ", …" : "");
   }
 
-  private static Check check(String name, List<String> wrong, String what) {
+  private static Check check(String name, List<String> wrong, String one, String many) {
     if (wrong.isEmpty()) {
-      return new Check(name, true, "0 " + what);
+      return new Check(name, true, "0 " + many);
     }
+    String what = wrong.size() == 1 ? one : many;
     return new Check(name, false, wrong.size() + " " + what + ": " + examples(wrong));
   }
 }

@@ -111,7 +111,7 @@ class DoctorTest {
     var checks = Doctor.examine(snapshot(List.of(OF_A, ghost), List.of()));
 
     assertThat(failing(checks)).containsExactly("no ghosts");
-    assertThat(checks.getFirst().detail()).contains("1 names", "z").doesNotContain("x,");
+    assertThat(checks.getFirst().detail()).contains("1 name whose", "z").doesNotContain("x,");
   }
 
   @Test
@@ -137,7 +137,7 @@ class DoctorTest {
     assertThat(Doctor.compare(Map.of("a", List.of(OF_A), "b", List.of(OF_A))).ok()).isTrue();
     assertThat(Doctor.compare(Map.of("a", List.of(OF_A), "b", List.of(other))).ok()).isFalse();
     assertThat(Doctor.compare(Map.of("a", List.of(OF_A, OF_B), "b", List.of(OF_A))).detail())
-        .contains("1 names", "y");
+        .contains("1 name that differs", "y");
   }
 
   private static List<String> failing(List<Check> checks) {
@@ -168,7 +168,7 @@ class DoctorTest {
 
     assertThat(check.ok()).isFalse();
     assertThat(check.detail())
-        .startsWith("1 pairs of protocol versions that have none in common: ")
+        .startsWith("1 pair of protocol versions that have none in common: ")
         .contains(": 1 to 2 of a and 3 to 4 of c;");
   }
 
@@ -186,7 +186,7 @@ class DoctorTest {
         .matches(check -> !check.ok())
         .extracting(Check::detail)
         .asString()
-        .contains("cut off: b;", "accepted as gone: c");
+        .contains("1 node that has crashed or is cut off: b;", "accepted as gone: c");
     assertThat(Doctor.examineMembers(members, List.of("b", "c")).ok()).isTrue();
   }
 

@@ -115,7 +115,8 @@ class QuorumOperationsIT {
         .untilAsserted(
             () -> {
               assertThat(run(b, "members"))
-                  .contains("voters are [a], and --quorum wishes for [a, b]", "waits for [a]");
+                  .containsOnlyOnce("voters are [a], and --quorum wishes for [a, b]")
+                  .contains("waits for [a]");
               assertThat(run(a, "doctor")).containsPattern("voter list +WRONG .*waits for \\[b]");
               assertThat(request(b, "GET", "/health/ready?voting=1").status()).isEqualTo(200);
             });

@@ -133,18 +133,12 @@ public final class MembersCommand implements RosterCommand {
     return text.toString();
   }
 
-  /** No table, so that scripts still find one row for each member. An older node has no change. */
+  /** No table, so that scripts still find one row for each member. */
   private static String voters(JsonObject json) {
-    String change = json.has("change") ? json.get("change").getAsString() : "";
     return Json.read(json, LogHealth.class).voters().stream()
-            .map(
-                it ->
-                    it.name()
-                        + " "
-                        + it.role()
-                        + (it.lag() == null ? "" : " (lag " + it.lag() + ")"))
-            .collect(Collectors.joining(", ", "voters: ", System.lineSeparator()))
-        + (change.isEmpty() ? "" : change + System.lineSeparator());
+        .map(
+            it -> it.name() + " " + it.role() + (it.lag() == null ? "" : " (lag " + it.lag() + ")"))
+        .collect(Collectors.joining(", ", "voters: ", System.lineSeparator()));
   }
 
   private static Object[] cells(NodeView.Members members, NodeView.MemberRow member) {

@@ -53,12 +53,13 @@ public final class StandingWatch {
     }
     if (isWorking != (now == Standing.WORKING)) {
       isWorking = !isWorking;
-      LOG.info(
-          "{}: runs {}; the working side is {}",
-          membership.self().id().name(),
-          isWorking ? "workers" : "no workers",
-          new TreeSet<>(side.nodes()));
+      LOG.info("{}: {}", membership.self().id().name(), describe(isWorking, side.nodes()));
     }
+  }
+
+  static String describe(boolean isWorking, Set<NodeId> side) {
+    return (isWorking ? "runs workers" : "runs no workers")
+        + (side.isEmpty() ? "" : "; the working side is " + new TreeSet<>(side));
   }
 
   private Set<NodeId> lostMembers() {
