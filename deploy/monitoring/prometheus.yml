@@ -13,8 +13,8 @@ scrape_configs:
     authorization:
       credentials_file: /etc/prometheus/roster/token
     tls_config:
-      # The certificates of cert-manager.yaml have this name. Those of `roster certs` have no host name:
-      # for them, replace both lines with "insecure_skip_verify: true".
+      # The certificates of cert-manager.yaml and of `roster certs roster` have this name. If each node
+      # has its own name in its certificate, replace both lines with "insecure_skip_verify: true".
       ca_file: /etc/prometheus/roster/ca.crt
       server_name: roster
     dns_sd_configs:

@@ -13,6 +13,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 
@@ -31,6 +32,9 @@ public final class CertificateAuthority {
 
   /** Not secret: file permissions protect the key store. */
   private static final String PASSWORD = "roster";
+
+  /** The names that {@code keytool} accepts as DNS names, without IP addresses. */
+  private static final String HOST_NAME = "[A-Za-z][A-Za-z0-9-]*(\\.[A-Za-z0-9][A-Za-z0-9-]*)*";
 
   private static final int AUTHORITY_DAYS = 3650;
   private static final int CERTIFICATE_DAYS = 365;
@@ -72,7 +76,8 @@ public final class CertificateAuthority {
 
   /**
    * Writes a new certificate with the common name {@code name}, its key and the CA certificate to
-   * {@code target}. Replaces existing files; running nodes reload them.
+   * {@code target}. Replaces existing files; running nodes reload them. If a node's name is a host
+   * name, it is also the subject alternative name, because many HTTPS clients check only that.
    */
   public void issue(String name, Role role, Path target) throws IOException {
     issue(name, role, 0, target);
@@ -85,18 +90,14 @@ public final class CertificateAuthority {
           "expected a name of 1 to 63 letters, digits, '.', '_' or '-', got: \"" + name + "\"");
     }
     var alias = "issued";
-    byte[] withKey =
-        storeWithKey(
-            alias,
-            CERTIFICATE_DAYS,
-            "-dname",
-            "CN=" + name,
-            "-signer",
-            ALIAS,
-            "-startdate",
-            "-" + ageDays + "d",
-            "-ext",
-            "eku=" + role.usage);
+    var options =
+        new ArrayList<>(
+            List.of("-dname", "CN=" + name, "-signer", ALIAS, "-startdate", "-" + ageDays + "d"));
+    Collections.addAll(options, "-ext", "eku=" + role.usage);
+    if (role == Role.NODE && name.matches(HOST_NAME)) {
+      Collections.addAll(options, "-ext", "san=dns:" + name);
+    }
+    byte[] withKey = storeWithKey(alias, CERTIFICATE_DAYS, options.toArray(String[]::new));
     try {
       var store = KeyStore.getInstance("PKCS12");
       store.load(new ByteArrayInputStream(withKey), PASSWORD.toCharArray());

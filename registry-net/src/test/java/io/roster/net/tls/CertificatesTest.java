@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class CertificatesTest {
@@ -62,6 +66,19 @@ class CertificatesTest {
 
     assertThat(Certificates.isNode(server.getSession())).isTrue();
     assertThat(Certificates.isNode(client.getSession())).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"roster-0.shop, '[[2, roster-0.shop]]'", "a_b, null", "a..b, null", "10.0.0.1, null"})
+  void a_node_name_that_is_a_host_name_is_also_an_alternative_name(String name, String expected)
+      throws Exception {
+    issued(name, Role.NODE);
+
+    try (var file = Files.newInputStream(folder.resolve(name).resolve(Certificates.CERTIFICATE))) {
+      var certificate =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file);
+      assertThat(String.valueOf(certificate.getSubjectAlternativeNames())).isEqualTo(expected);
+    }
   }
 
   @Test
