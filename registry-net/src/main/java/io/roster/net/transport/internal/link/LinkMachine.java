@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,12 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
 
   /** How many relays are tried after a failed direct dial. */
   private static final int RELAY_CANDIDATES = 3;
+
+  /**
+   * How many links a node dials at a time. A busy node that shares its processor among dozens of
+   * handshakes finishes none of them in time, and then starts them all again.
+   */
+  static final int DIALS_MAX = 4;
 
   /** The node with the higher name waits this long, so that dials rarely collide. */
   private static final Duration HIGHER_NAME_DELAY = Duration.ofMillis(250);
@@ -101,6 +108,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
       case LinkInput.Closed(var link) -> onClosed(link);
       case LinkInput.Silent(var silent) -> upLinks().forEach(link -> checkSilence(link, silent));
     }
+    dialInTurn();
     if (isShuttingDown && links().findAny().isEmpty()) {
       isShuttingDown = false;
       effects.add(new LinkEffect.Terminated());
@@ -118,10 +126,11 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
         close(slot.link, "not all lanes connected within " + times.handshake(), false);
       } else if (slot.target == null) {
         slots.values().remove(slot);
-      } else if (allowsNewLinks) {
-        dialLink(slot, slot.target);
+      } else {
+        slot.awaitsTurn = true;
       }
     }
+    dialInTurn();
     if (heartbeatNanos <= now) {
       var lanes = upLinks().flatMap(link -> link.connections().stream()).toList();
       // Counted from now, so a pause of this node counts as one interval.
@@ -197,6 +206,28 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
     }
   }
 
+  /** The quorum depends on the links to voters, so they come first. */
+  private void dialInTurn() {
+    var waiting =
+        slots.values().stream()
+            .filter(slot -> slot.awaitsTurn)
+            .sorted(
+                Comparator.comparing((PeerSlot it) -> !it.isVoter())
+                    .thenComparingInt(it -> it.failures))
+            .toList();
+    long turns = DIALS_MAX - slots.values().stream().filter(PeerSlot::usesTurn).count();
+    for (PeerSlot slot : waiting) {
+      var target = slot.target;
+      if (slot.link != null || target == null || !allowsNewLinks) {
+        slot.awaitsTurn = false;
+      } else if (slot.isDead || turns-- > 0) {
+        slot.awaitsTurn = false;
+        slot.timerNanos = NEVER;
+        dialLink(slot, target);
+      }
+    }
+  }
+
   private void dialLink(PeerSlot slot, LinkInput.Connect target) {
     var relay = Optional.ofNullable(slot.relays.poll()).flatMap(this::nextHop);
     Route route = relay.isPresent() ? new Route.Via(relay.get().peer().name()) : new Route.Direct();
@@ -257,8 +288,10 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
       if (code == RefusalCode.OTHER && !slot.isDead) {
         slot.relays.addAll(relayCandidates());
       }
-      level = slot.lastFailure.equals(code + detail) ? Level.DEBUG : Level.WARN;
-      slot.lastFailure = code + detail;
+      // Without the numbers, because each timeout is longer than the last.
+      String failure = code + detail.replaceAll("\\d+", "");
+      level = slot.lastFailure.equals(failure) ? Level.DEBUG : Level.WARN;
+      slot.lastFailure = failure;
     }
     log(level, "no link to " + link.peer + " at " + dial.address() + ": " + detail);
     close(link, detail, false);

@@ -47,6 +47,18 @@ final class PeerSlot {
   /** Connections that wait until the closing link has closed. */
   final List<LinkInput.Incoming> waiting = new ArrayList<>();
 
+  /** Whether a dial is due, and waits until fewer others are in progress. */
+  boolean awaitsTurn;
+
+  boolean isVoter() {
+    return admittedIncarnation != Long.MAX_VALUE;
+  }
+
+  /** Dials to dead peers do not count, because most of them only wait for their timeout. */
+  boolean usesTurn() {
+    return !isDead && link != null && link.isOutbound && link.isOpening();
+  }
+
   boolean isStale(NodeId peer) {
     return peer.incarnation() < newestIncarnation;
   }

@@ -2,6 +2,8 @@ package io.roster.net.transport.internal.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.options.LinkTimes;
@@ -14,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.event.Level;
 
 class LinkMachineTest {
   private static final InetSocketAddress ADDRESS = InetSocketAddress.createUnresolved("peer", 1);
@@ -38,6 +42,51 @@ class LinkMachineTest {
       handle(new LinkInput.Closed(dial.link()));
     }
     assertThat(timeouts).containsExactly(300L, 600L, 1200L, 2400L, 4800L, 5000L, 5000L);
+  }
+
+  @Test
+  void a_node_dials_a_few_peers_at_a_time_and_voters_first() {
+    IntStream.range(0, 9).forEach(i -> handle(new LinkInput.Connect(id("m" + i, 1), ADDRESS)));
+    handle(new LinkInput.Admit(id("m8", 1)));
+
+    var first = dials(machine.tick(now));
+    var second = dials(handle(new LinkInput.DialFailed(first.get(1), RefusalCode.OTHER, "down")));
+
+    assertThat(first)
+        .extracting(it -> it.link().peer().name().value())
+        .containsExactly("m8", "m0", "m1", "m2");
+    assertThat(second).extracting(it -> it.link().peer()).containsExactly(id("m3", 1));
+  }
+
+  @Test
+  void dials_to_dead_peers_do_not_delay_the_dial_to_a_living_one() {
+    for (int i = 0; i < 2 * LinkMachine.DIALS_MAX; i++) {
+      handle(new LinkInput.Connect(id("dead" + i, 1), ADDRESS));
+      handle(new LinkInput.Disconnect(id("dead" + i, 1), "gossip declared it down"));
+    }
+    assertThat(dials(machine.tick(now))).hasSize(2 * LinkMachine.DIALS_MAX);
+
+    handle(new LinkInput.Connect(PEER, ADDRESS));
+
+    assertThat(dials(machine.tick(now))).extracting(it -> it.link().peer()).containsExactly(PEER);
+  }
+
+  @Test
+  void only_the_first_of_several_timeouts_is_a_warning() {
+    handle(new LinkInput.Connect(PEER, ADDRESS));
+    var levels = new ArrayList<Level>();
+    while (levels.size() < 3) {
+      var dial = nextDial();
+      String detail = "timed out after " + dial.connectTimeout().toMillis() + " ms";
+      var effects = handle(new LinkInput.DialFailed(dial, RefusalCode.OTHER, detail));
+      levels.add(first(LinkEffect.Log.class, effects).level());
+      handle(new LinkInput.Closed(dial.link()));
+    }
+    assertThat(levels).containsExactly(Level.WARN, Level.DEBUG, Level.DEBUG);
+  }
+
+  private static List<LinkEffect.Dial> dials(List<LinkEffect> effects) {
+    return ImmutableList.copyOf(Iterables.filter(effects, LinkEffect.Dial.class));
   }
 
   /** The peer may still consider that link up, and would refuse any other. */
