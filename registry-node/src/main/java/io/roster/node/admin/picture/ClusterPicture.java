@@ -235,8 +235,9 @@ public final class ClusterPicture {
       long now = System.currentTimeMillis();
       var states = new HashMap<NodeId, State>();
       var dead = new HashSet<NodeId>();
+      boolean awaitsHazelcast = parts.arbiter().isNeeded() && !parts.arbiter().wasDormant();
       for (var member : parts.membership().members()) {
-        states.put(member.id(), stateOf(member, now));
+        states.put(member.id(), stateOf(member, awaitsHazelcast, now));
         if (member.state() == MemberState.DEAD) {
           dead.add(member.id());
         }
@@ -254,7 +255,7 @@ public final class ClusterPicture {
     }
   }
 
-  private State stateOf(Member member, long nowMillis) {
+  private State stateOf(Member member, boolean awaitsHazelcast, long nowMillis) {
     return switch (member.state()) {
       case DEAD -> probes.stateOf(member, nowMillis);
       case LEFT -> State.LEFT;
@@ -263,7 +264,6 @@ public final class ClusterPicture {
         if (member.metadata().leaving()) {
           yield State.DRAINING;
         }
-        boolean awaitsHazelcast = parts.arbiter().isNeeded() && !parts.arbiter().wasDormant();
         boolean hasStarted =
             awaitsHazelcast
                 ? member.metadata().arbiterReady()
