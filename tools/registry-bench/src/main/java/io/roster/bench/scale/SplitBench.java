@@ -5,6 +5,7 @@ import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Suite;
 import io.roster.node.cli.CommandFailure;
+import io.roster.node.config.Preset;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,14 @@ public final class SplitBench {
       description = "The names in the cluster, from 100 to 100,000. Default: ${DEFAULT-VALUE}.")
   private int names = 50_000;
 
+  @Option(
+      names = "--preset",
+      paramLabel = "NAME",
+      description =
+          "The timing of gossip: loopback, lan or wan. With over ten nodes for each processor,"
+              + " only wan leaves them enough time to reply. Default: lan.")
+  private Preset preset = Preset.LAN;
+
   /** Runs the benchmark and returns the exit code. */
   public int run(BenchOptions options, CommandSpec spec) throws IOException, InterruptedException {
     BenchOptions.within("--nodes", nodes, 5, 100);
@@ -46,7 +55,7 @@ public final class SplitBench {
     var groups = new ArrayList<Group>();
     for (boolean hasVoters : new boolean[] {true, false}) {
       String title = hasVoters ? "voters" : "plain";
-      var layout = new SplitLayout(nodes, names, hasVoters);
+      var layout = new SplitLayout(nodes, names, hasVoters, preset);
       groups.add(new SplitRun(layout, logs.resolve(title), rest, progress).group(title));
     }
     return options.run(new Suite("split", groups), spec);

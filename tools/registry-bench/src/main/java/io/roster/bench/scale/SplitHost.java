@@ -10,9 +10,9 @@ import io.roster.net.membership.Member;
 import io.roster.node.RosterNode;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.Preset;
 import io.roster.node.config.Secret;
 import io.roster.node.log.internal.file.FirstStartMark;
+import io.roster.testkit.drill.Poll;
 import io.roster.testkit.internal.UsedHeap;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntPredicate;
@@ -40,6 +39,8 @@ final class SplitHost {
   /** The registrations that one JVM has in progress. */
   private static final int CALLERS = 500;
 
+  private static final Poll POLL = Poll.everyMillis(50);
+  private static final Duration LINKS_MAX = Duration.ofSeconds(5);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
   private final SplitLayout layout;
@@ -96,18 +97,18 @@ final class SplitHost {
     requests.serve(addresses.get(side));
   }
 
+  /**
+   * One node after the other, because they all share one JIT compiler. Beside thirty nodes that
+   * start, it would get too little of the processors to compile their code.
+   */
   private void startAll() throws Exception {
-    List<Integer> own = layout.nodesOf(side);
-    for (int node : own) {
-      if (layout.voters().contains(node)) {
-        FirstStartMark.put(folder.resolve(SplitLayout.name(node)), SplitLayout.name(node));
+    for (int number : layout.nodesOf(side)) {
+      if (layout.voters().contains(number)) {
+        FirstStartMark.put(folder.resolve(SplitLayout.name(number)), SplitLayout.name(number));
       }
-    }
-    // On virtual threads, the later starts would take the carriers from the first nodes.
-    try (var threads = Executors.newCachedThreadPool()) {
-      for (var started : own.stream().map(node -> threads.submit(() -> start(node))).toList()) {
-        var _ = started.get();
-      }
+      RosterNode node = start(number);
+      // The driver reports a node whose links stay down.
+      var _ = POLL.until(LINKS_MAX, () -> links(node) >= members(node) - 1);
     }
   }
 
@@ -123,7 +124,7 @@ final class SplitHost {
             .port(BASE_PORT + node)
             .withSecurity(security.withoutEncryption())
             .withAddress(address, address)
-            .withPreset(Preset.LAN)
+            .withPreset(layout.preset())
             .seeds(seeds.toArray(String[]::new))
             .withDataDirectory(folder.resolve(SplitLayout.name(node)));
     if (layout.hasVoters()) {

@@ -1,10 +1,11 @@
 package io.roster.bench.scale;
 
+import io.roster.node.config.Preset;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** Which side has a node, and which node registers a name. Both are numbered from 0. */
-record SplitLayout(int nodes, int names, boolean hasVoters) {
+record SplitLayout(int nodes, int names, boolean hasVoters, Preset preset) {
   /** The side with three fifths of the nodes, and with two of the three voters. */
   static final int MAJORITY = 0;
 
@@ -14,7 +15,10 @@ record SplitLayout(int nodes, int names, boolean hasVoters) {
   static SplitLayout parse(String text) {
     String[] parts = text.split(":", -1);
     return new SplitLayout(
-        Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Boolean.parseBoolean(parts[2]));
+        Integer.parseInt(parts[0]),
+        Integer.parseInt(parts[1]),
+        Boolean.parseBoolean(parts[2]),
+        Preset.valueOf(parts[3]));
   }
 
   static String name(int node) {
@@ -53,6 +57,6 @@ record SplitLayout(int nodes, int names, boolean hasVoters) {
 
   @Override
   public String toString() {
-    return nodes + ":" + names + ":" + hasVoters;
+    return nodes + ":" + names + ":" + hasVoters + ":" + preset.name();
   }
 }

@@ -134,7 +134,7 @@ final class SplitRun {
         JvmLaunch.of(
                 side == MAJORITY ? "majority" : "minority", SplitHost.class.getName(), arguments)
             .withPlace(network.place(side + 1))
-            .withJvmOptions(JvmKind.REGISTRY.options())
+            .withJvmOptions(JvmKind.TLS_REGISTRY.options())
             .withJvmOptions(List.of("-Xmx" + heapMb + "m"));
     hosts.add(LoadNode.start(jvms, launch));
     var _ = hosts.getLast().awaitReady();

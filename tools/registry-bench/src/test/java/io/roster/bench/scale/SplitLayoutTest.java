@@ -4,11 +4,12 @@ import static io.roster.bench.scale.SplitLayout.MAJORITY;
 import static io.roster.bench.scale.SplitLayout.MINORITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.node.config.Preset;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SplitLayoutTest {
-  private final SplitLayout layout = new SplitLayout(50, 50_000, true);
+  private final SplitLayout layout = new SplitLayout(50, 50_000, true, Preset.LAN);
 
   @Test
   void the_larger_side_has_two_of_the_three_voters() {
