@@ -51,7 +51,6 @@
             </manifest>
             <manifestEntries>
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-              <Add-Opens>java.base/java.lang</Add-Opens>
             </manifestEntries>
           </archive>
         </configuration>

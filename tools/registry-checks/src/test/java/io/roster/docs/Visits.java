@@ -6,8 +6,7 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 
-/** The server of {@code docs/registry/names.md}. */
-// @start region=server
+/** A server that counts visits, which {@link FleetDocsIT} runs as a worker. */
 final class Visits implements GenServer<Long, Visits.Message> {
 
   sealed interface Message {}
@@ -32,4 +31,3 @@ final class Visits implements GenServer<Long, Visits.Message> {
     };
   }
 }
-// @end

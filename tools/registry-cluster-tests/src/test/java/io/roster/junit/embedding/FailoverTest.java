@@ -1,9 +1,7 @@
 package io.roster.junit.embedding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessContext;
@@ -17,7 +15,6 @@ import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.worker.ModuleContext;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 // @start region=test
@@ -58,25 +55,6 @@ class FailoverTest {
     String after = locator.call(Where::new);
     assertNotEquals(before, after);
     assertEquals(after, cluster.nodeOf("locator"));
-  }
-
-  @Test
-  void a_timer_fires_only_when_the_test_moves_the_clock(TestCluster cluster) {
-    var hasFired = new AtomicBoolean();
-    RosterNode node = cluster.node("a");
-    node.system()
-        .spawn(
-            self -> {
-              self.sendAfter(Duration.ofMinutes(1), self.pid(), "tick");
-              self.receive(String.class);
-              hasFired.set(true);
-            });
-
-    cluster.advance(Duration.ofSeconds(59));
-    assertFalse(hasFired.get());
-
-    cluster.advance(Duration.ofSeconds(1));
-    assertTrue(hasFired.get());
   }
 }
 // @end

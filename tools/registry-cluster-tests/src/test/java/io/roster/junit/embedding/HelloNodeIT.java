@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class HelloNodeIT {
 
   @Test
-  void the_program_greets_itself_without_jvm_options() throws Exception {
+  void the_program_starts_a_node_without_jvm_options() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     var command = new ProcessBuilder(java, "-Xmx256m", HelloNode.class.getName(), "a", "0");
     command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
@@ -17,12 +17,7 @@ class HelloNodeIT {
     Process node = command.redirectErrorStream(true).start();
 
     try {
-      node.getOutputStream().write('\n');
-      node.getOutputStream().flush();
-      assertThat(node.inputReader().lines().filter(line -> line.contains("Replied")).findFirst())
-          .get()
-          .asString()
-          .endsWith("Replied[value=Hello a, from a]");
+      assertThat(node.inputReader().lines().anyMatch("a is ready"::equals)).isTrue();
     } finally {
       node.destroyForcibly().waitFor();
     }

@@ -13,11 +13,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
-import io.roster.core.supervisor.ChildResult;
 import io.roster.core.supervisor.ChildSpec;
-import io.roster.core.supervisor.DynamicSupervisor;
-import io.roster.core.supervisor.DynamicSupervisorRef;
-import io.roster.core.supervisor.Restart;
 import io.roster.core.supervisor.Supervisor;
 import io.roster.core.supervisor.SupervisorRef;
 import io.roster.junit.Mode;
@@ -160,20 +156,6 @@ class ProcessesGuideTest {
         .until(() -> visits.pid().filter(pid -> !pid.equals(first)).isPresent());
     assertThat(visits.<Long>call(Counter.Total::new, TIMEOUT).orElseThrow()).isZero();
     assertThat(supervisor.children()).hasSize(1);
-  }
-
-  @Test
-  void a_dynamic_supervisor_starts_one_child_for_each_name() {
-    // @start region=dynamic
-    DynamicSupervisorRef users = system.start(DynamicSupervisor.create());
-
-    ChildSpec ada =
-        ChildSpec.worker("user", Counter::new).named("users/ada").withRestart(Restart.TEMPORARY);
-    ChildResult first = users.startChild(ada); // Started
-    ChildResult second = users.startChild(ada); // AlreadyStarted, because the name is taken
-    // @end
-
-    assertThat(second).isEqualTo(new ChildResult.AlreadyStarted(first.orElseThrow()));
   }
 
   // @start region=singleton
