@@ -36,7 +36,9 @@ scan_options() {
       @*) file=${word#@} ;;
       -XX:VMOptionsFile=* | -XX:Flags=*) file=${word#*=} ;;
       -XX:+AggressiveHeap) collector=Parallel ;;
-      *TieredStopAtLevel=* | *[+-]TieredCompilation | *CompilationMode=* | *JVMCI*) chooses_compiler=yes ;;
+      # Without the quick compiler, higher thresholds would keep code in the interpreter.
+      *-TieredCompilation | *CompilationMode=*) chooses_compiler=yes chooses_tiers=yes ;;
+      *TieredStopAtLevel=* | *+TieredCompilation | *JVMCI*) chooses_compiler=yes ;;
       *Tier4*=* | *Tier0Profiling*=* | *CompileThresholdScaling=* | *CICompilerCount=1) chooses_tiers=yes ;;
       *ReservedCodeCacheSize=*) chooses_code_cache=yes ;;
       *[+-]UseTransparentHugePages | *[+-]UseLargePages) chooses_pages=yes ;;
@@ -143,7 +145,7 @@ tune_node() {
     pages=-XX:+UseTransparentHugePages
   fi
   has_few_processors || return 0
-  if [ -z "$chooses_tiers" ] && ! grep -qE '^[^#]*(Tier4|CompileThresholdScaling)' "$node_args"; then
+  if [ -z "$chooses_tiers" ] && ! grep -qE '^[^#]*(Tier4|CompileThresholdScaling|-TieredCompilation|CompilationMode)' "$node_args"; then
     late_compiler=$(printf -- '-XX:Tier4%s ' InvocationThreshold=50000 MinInvocationThreshold=6000 CompileThreshold=150000 BackEdgeThreshold=400000)
   fi
   compiler=$late_compiler

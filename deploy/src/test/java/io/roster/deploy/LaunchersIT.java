@@ -153,6 +153,7 @@ class LaunchersIT {
     "bin/archive, cluster --module a.jar, PROCESSORS, 2, true",
     "bin/archive, node, JAVA_TOOL_OPTIONS, -XX:TieredStopAtLevel=4, true",
     "bin/archive, node --module a.jar, JAVA_TOOL_OPTIONS, -XX:Tier4CompileThreshold=9, false",
+    "bin/archive, node --module a.jar, ROSTER_JAVA_OPTS, -XX:-TieredCompilation, false",
     "image, node, ROSTER_MODULES, a.jar, true"
   })
   void a_small_node_with_the_optimizing_compiler_uses_it_only_for_hot_code(
