@@ -48,8 +48,9 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
   private static final int RELAY_CANDIDATES = 3;
 
   /**
-   * How many links a node dials at a time. A busy node that shares its processor among dozens of
-   * handshakes finishes none of them in time, and then starts them all again.
+   * How many first dials, and how many repeated ones, run at a time. A busy node that shares its
+   * processor among dozens of handshakes finishes none of them in time, and then starts them all
+   * again.
    */
   static final int DIALS_MAX = 4;
 
@@ -206,21 +207,21 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
     }
   }
 
-  /** The quorum depends on the links to voters, so they come first. */
+  /** Repeated dials have their own turns, because a blocked peer keeps one for seconds. */
   private void dialInTurn() {
     var waiting =
         slots.values().stream()
             .filter(slot -> slot.awaitsTurn)
-            .sorted(
-                Comparator.comparing((PeerSlot it) -> !it.isVoter())
-                    .thenComparingInt(it -> it.failures))
+            .sorted(Comparator.comparingInt(slot -> slot.failures))
             .toList();
-    long turns = DIALS_MAX - slots.values().stream().filter(PeerSlot::usesTurn).count();
+    var dialling = slots.values().stream().filter(PeerSlot::usesTurn).toList();
+    long firsts = dialling.stream().filter(slot -> slot.failures == 0).count();
+    long repeats = dialling.size() - firsts;
     for (PeerSlot slot : waiting) {
       var target = slot.target;
       if (slot.link != null || target == null || !allowsNewLinks) {
         slot.awaitsTurn = false;
-      } else if (slot.isDead || turns-- > 0) {
+      } else if (!slot.needsTurn() || (slot.failures == 0 ? firsts++ : repeats++) < DIALS_MAX) {
         slot.awaitsTurn = false;
         slot.timerNanos = NEVER;
         dialLink(slot, target);

@@ -50,13 +50,14 @@ final class PeerSlot {
   /** Whether a dial is due, and waits until fewer others are in progress. */
   boolean awaitsTurn;
 
-  boolean isVoter() {
-    return admittedIncarnation != Long.MAX_VALUE;
+  /** The quorum depends on the links to voters, and dials to dead peers mostly just time out. */
+  boolean needsTurn() {
+    boolean isVoter = admittedIncarnation != Long.MAX_VALUE;
+    return !isVoter && !isDead;
   }
 
-  /** Dials to dead peers do not count, because most of them only wait for their timeout. */
   boolean usesTurn() {
-    return !isDead && link != null && link.isOutbound && link.isOpening();
+    return needsTurn() && link != null && link.isOutbound && link.isOpening();
   }
 
   boolean isStale(NodeId peer) {

@@ -45,7 +45,7 @@ class LinkMachineTest {
   }
 
   @Test
-  void a_node_dials_a_few_peers_at_a_time_and_voters_first() {
+  void a_node_dials_a_few_peers_at_a_time_besides_the_voters() {
     IntStream.range(0, 9).forEach(i -> handle(new LinkInput.Connect(id("m" + i, 1), ADDRESS)));
     handle(new LinkInput.Admit(id("m8", 1)));
 
@@ -54,8 +54,35 @@ class LinkMachineTest {
 
     assertThat(first)
         .extracting(it -> it.link().peer().name().value())
-        .containsExactly("m8", "m0", "m1", "m2");
-    assertThat(second).extracting(it -> it.link().peer()).containsExactly(id("m3", 1));
+        .containsExactly("m0", "m1", "m2", "m3", "m8");
+    assertThat(second).extracting(it -> it.link().peer()).containsExactly(id("m4", 1));
+  }
+
+  @Test
+  void the_dial_to_a_voter_does_not_wait_for_peers_that_do_not_answer() {
+    IntStream.range(0, 9).forEach(i -> handle(new LinkInput.Connect(id("m" + i, 1), ADDRESS)));
+    dials(machine.tick(now)).forEach(it -> handle(new LinkInput.HelloSent(it)));
+
+    handle(new LinkInput.Admit(PEER));
+    handle(new LinkInput.Connect(PEER, ADDRESS));
+
+    assertThat(dials(machine.tick(now))).extracting(it -> it.link().peer()).containsExactly(PEER);
+  }
+
+  @Test
+  void repeated_dials_have_a_limit_of_their_own_and_delay_no_first_dial() {
+    for (int i = 0; i < 9; i++) {
+      handle(new LinkInput.Connect(id("blocked" + i, 1), ADDRESS));
+      var dial = first(Dial.class, machine.tick(now));
+      handle(new LinkInput.DialFailed(dial, RefusalCode.OTHER, "timed out"));
+      handle(new LinkInput.Closed(dial.link()));
+    }
+    now += LinkTimes.DEFAULT.redialMax().toNanos();
+    assertThat(dials(machine.tick(now))).hasSize(LinkMachine.DIALS_MAX);
+
+    handle(new LinkInput.Connect(PEER, ADDRESS));
+
+    assertThat(dials(machine.tick(now))).extracting(it -> it.link().peer()).containsExactly(PEER);
   }
 
   @Test
