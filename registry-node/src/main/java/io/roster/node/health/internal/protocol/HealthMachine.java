@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.machine.Machine;
-import io.roster.core.machine.Ticks;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.node.health.internal.protocol.HealthMessage.Opinion;
@@ -93,7 +92,8 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       return List.of();
     }
     if (now >= roundAt) {
-      roundAt = Ticks.next(now, settings.round());
+      // Not by Ticks: a round that is a little short would miss the limits that are whole rounds.
+      roundAt = now + settings.round();
       round();
     } else {
       watchedClosely.forEach(name -> peer(name).ifPresent(this::probe));

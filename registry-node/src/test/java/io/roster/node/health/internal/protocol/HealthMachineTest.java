@@ -10,6 +10,7 @@ import io.roster.net.wire.ClusterFeature;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,25 @@ class HealthMachineTest {
         cluster.run(1_000);
       }
     }
+  }
+
+  @Test
+  void timers_that_are_a_little_late_cost_no_probe_a_whole_round() {
+    var random = new Random(1);
+    var probedAt = new ArrayList<Long>();
+    cluster.timerLateness = () -> random.nextInt(5);
+    cluster.network =
+        (from, to, path, _) -> {
+          if (from == 0 && to == 2 && path == ProbePath.HAZELCAST) {
+            probedAt.add(cluster.now);
+          }
+          return 1;
+        };
+    cluster.run(20_000);
+
+    assertThat(probedAt)
+        .as("both nodes probe in every second round")
+        .hasSizeGreaterThanOrEqualTo(2 * 24);
   }
 
   @Test

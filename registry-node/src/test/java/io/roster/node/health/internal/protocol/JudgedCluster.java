@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -42,6 +43,7 @@ final class JudgedCluster {
   final int[] sent;
   Network network = WELL;
   Outcome storeOutcome = Outcome.REPLIED;
+  LongSupplier timerLateness = () -> 0;
   long now;
 
   private final Random random;
@@ -228,7 +230,8 @@ final class JudgedCluster {
     long wake = machines[node].wakeNanos() / MILLI + 1;
     if (wake != timers[node]) {
       timers[node] = wake;
-      schedule(node, Math.max(now, wake), () -> perform(node, machines[node].tick(now * MILLI)));
+      long at = Math.max(now, wake) + timerLateness.getAsLong();
+      schedule(node, at, () -> perform(node, machines[node].tick(now * MILLI)));
     }
   }
 
