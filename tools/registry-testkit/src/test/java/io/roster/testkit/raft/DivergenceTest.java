@@ -224,6 +224,28 @@ class DivergenceTest {
   }
 
   @Test
+  void a_view_is_replaced_at_once_if_the_digest_of_its_former_source_is_the_last_news() {
+    var cluster = started(2);
+    var wrong = cluster.leader();
+    corrupt(cluster, wrong);
+    wrong.part.giveWay(true);
+    var resume =
+        cluster.stall(
+            it ->
+                it.from().equals(wrong)
+                    && it.to().equals(cluster.outsider())
+                    && it.message() instanceof Status sent
+                    && !sent.digests().isEmpty());
+    cluster.runMillis(13_000);
+    assertThat(cluster.outsider().view.items).contains(Ledger.WRONG);
+
+    resume.run();
+    cluster.runMillis(200);
+
+    assertThat(cluster.outsider().view.items).doesNotContain(Ledger.WRONG);
+  }
+
+  @Test
   void voters_without_digests_outvote_nobody() {
     var cluster = started(3);
     var wrong = cluster.followers().getFirst();

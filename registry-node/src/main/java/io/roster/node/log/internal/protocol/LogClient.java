@@ -58,13 +58,15 @@ public final class LogClient implements ReplicatedLog {
 
   private Lineage lineage = Lineage.NONE;
   private long position;
-  private long tickedPosition;
   private int tickedKnown;
   private long unacknowledgedBytes;
   private long followedNanos;
   private long submittedNanos;
   private Timers.Scheduled wakeUp = () -> false;
   private boolean hasGap;
+
+  /** Whether a status or a feeder has changed since the last tick. */
+  private boolean hasNews;
 
   /** Whether the view may be wrong. It then takes no changes, and waits for a snapshot. */
   private boolean isDoubted;
@@ -124,6 +126,7 @@ public final class LogClient implements ReplicatedLog {
       case Status voter -> {
         voter.progress().ifPresent(it -> witnessed.merge(from.name(), it, Progress::then));
         if (present.heard(from.name(), voter)) {
+          hasNews = true; // Only the next review compares a feeder's new digests with the source's.
           chooseSource();
         }
       }
@@ -150,9 +153,8 @@ public final class LogClient implements ReplicatedLog {
   public void tick() {
     long now = scheduler.nowNanos();
     int known = present.known.changes();
-    // Each new status has had its effect already.
-    if (present.forgetSilent() || position != tickedPosition || known != tickedKnown) {
-      tickedPosition = position;
+    if (present.forgetSilent() || hasNews || known != tickedKnown) {
+      hasNews = false;
       tickedKnown = known;
       chooseSource();
     }
@@ -220,6 +222,7 @@ public final class LogClient implements ReplicatedLog {
         feeders.clear();
       }
       feeders.fed(from, image.position());
+      hasNews = true;
       lineage = snapshot.lineage();
       position = image.position();
       receipt = null;
@@ -235,6 +238,7 @@ public final class LogClient implements ReplicatedLog {
         position++;
         unacknowledgedBytes += LogMessage.weight(change);
         feeders.fed(from, position);
+        hasNews = true;
         view.apply(change);
       }
     }
