@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The process of one session, which numbers its requests. It does not trap exits, so it ends as
- * soon as its node knows that it has lost its name. Until then, the database refuses its writes.
+ * The process of one session, which numbers its requests. Roster ends the process as soon as its
+ * node learns that the process has lost its name. Until then, the database refuses stale writes.
  */
 record Session(String id, GlobalNames names, Ledger ledger)
     implements GenServer<Session.State, Session.Count> {
