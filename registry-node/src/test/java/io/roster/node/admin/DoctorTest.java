@@ -92,7 +92,7 @@ class DoctorTest {
     var quorum = new QuorumHealth(true, true, List.of("a"), List.of("a"), List.of("b"));
 
     assertThat(Doctor.examineQuorum(quorum))
-        .contains(new Check("same voters", false, "the voters differ on b"));
+        .contains(new Check("same voters", false, "the option --quorum differs on b"));
     assertThat(Doctor.examineQuorum(QuorumHealth.OFF)).isEmpty();
   }
 

@@ -60,7 +60,7 @@ public record QuorumHealth(
   }
 
   public Optional<String> disagreement() {
-    return Optional.of("the voters differ on " + String.join(", ", disagreeing))
+    return Optional.of("the option --quorum differs on " + String.join(", ", disagreeing))
         .filter(_ -> !disagreeing.isEmpty());
   }
 

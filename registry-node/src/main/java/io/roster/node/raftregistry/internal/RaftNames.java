@@ -177,7 +177,7 @@ final class RaftNames {
     return attempts.containsKey(pid) || uncertain.contains(pid);
   }
 
-  private static Register commandOf(NamesInput.Register request) {
+  private Register commandOf(NamesInput.Register request) {
     IfTaken ifTaken =
         switch (request.mode()) {
           case Mode.Unique _, Mode.Restore _ -> IfTaken.FAIL;
@@ -189,8 +189,9 @@ final class RaftNames {
     var metadata = request.metadata();
     Optional<Pid> from =
         request.mode() instanceof Mode.Transfer(Pid owner) ? Optional.of(owner) : Optional.empty();
-    return new Register(
-        request.name(), request.pid(), metadata, ifTaken, from, request.hybridTime());
+    // The time becomes the start of the owner, which must not include its wait for the name.
+    long time = Math.max(request.hybridTime(), parts.clock().next());
+    return new Register(request.name(), request.pid(), metadata, ifTaken, from, time);
   }
 
   private final class Attempt implements NameContests.Bid {

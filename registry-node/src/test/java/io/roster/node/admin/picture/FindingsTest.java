@@ -172,7 +172,7 @@ class FindingsTest {
       textBlock =
           """
           a b c | '' | good | 1 node is up
-          a b c | d  | warn | the voters differ on d
+          a b c | d  | warn | the option --quorum differs on d
           a b   | '' | warn | the loss of one more voter ends the quorum
           a     | '' | bad  | No quorum: a reaches 1 of 3 voters and needs 2 (missing: b, c), so it refuses names, locks and calls
           """)

@@ -88,6 +88,21 @@ class EngineRulesTest {
     assertThat(rig.parts.data().tenure(OTHER)).isEmpty();
   }
 
+  @Test
+  void an_owner_that_has_waited_for_its_name_begins_after_the_wait() {
+    rig.apply(OTHER, new Register(NAME, REMOTE, Map.of(), IfTaken.FAIL, Optional.empty(), 0));
+    register();
+    rig.commit();
+    long whileWaiting = rig.parts.clock().next();
+
+    rig.apply(OTHER, new Exit(REMOTE));
+    rig.commit();
+
+    Claim claim = rig.table.claim("n").orElseThrow();
+    assertThat(claim.owner()).isEqualTo(LOCAL);
+    assertThat(claim.since()).isGreaterThan(whileWaiting);
+  }
+
   private static ProcessName session(int number) {
     return new ProcessName("session" + number);
   }

@@ -172,7 +172,7 @@ final class ClusterObserver {
     var absent = new ArrayList<>(layout.names());
     for (List<String> side : shape.sides()) {
       String quorum = isMajority(side) ? "has the quorum" : "has no quorum";
-      int names = holdings.getOrDefault(side.getFirst(), NodeHoldings.NONE).visible();
+      int names = NodeHoldings.visibleOn(side, holdings);
       sides.add(new Side(side, names, layout.hasQuorum() ? quorum : "up"));
       absent.removeAll(side);
     }

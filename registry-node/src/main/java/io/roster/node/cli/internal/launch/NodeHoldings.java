@@ -61,6 +61,11 @@ record NodeHoldings(
         names.size(), owned, leased, admin.rows("/conflicts", ConflictRow.class));
   }
 
+  /** The nodes are read one after the other, so the first may lack a name that another has. */
+  static int visibleOn(List<String> side, Map<String, NodeHoldings> holdings) {
+    return side.stream().mapToInt(it -> holdings.getOrDefault(it, NONE).visible).max().orElse(0);
+  }
+
   /** Without the quorum, a node goes on listing the leases that the majority has ended. */
   NodeHoldings withoutLeases() {
     return new NodeHoldings(visible, owned, Map.of(), conflicts);

@@ -78,7 +78,7 @@ public final class MembersCommand implements RosterCommand {
       return Json.line(json) + System.lineSeparator();
     }
     return text(members, listed.rows())
-        + (json.has("log") ? voters(json.getAsJsonObject("log")) : "")
+        + (json.has("log") ? voters(Json.read(json.get("log"), LogHealth.class)) : "")
         + verdict.line()
         + System.lineSeparator()
         + listed.hint("members").map(line -> line + System.lineSeparator()).orElse("");
@@ -134,11 +134,15 @@ public final class MembersCommand implements RosterCommand {
   }
 
   /** No table, so that scripts still find one row for each member. */
-  private static String voters(JsonObject json) {
-    return Json.read(json, LogHealth.class).voters().stream()
-        .map(
-            it -> it.name() + " " + it.role() + (it.lag() == null ? "" : " (lag " + it.lag() + ")"))
+  static String voters(LogHealth log) {
+    return log.voters().stream()
+        .map(it -> it.name() + " " + it.role() + lag(it))
         .collect(Collectors.joining(", ", "voters: ", System.lineSeparator()));
+  }
+
+  /** A new leader counts the whole log as the lag of a voter that has not replied to it. */
+  private static String lag(LogHealth.Row voter) {
+    return voter.lag() == null || voter.role().equals("absent") ? "" : " (lag " + voter.lag() + ")";
   }
 
   private static Object[] cells(NodeView.Members members, NodeView.MemberRow member) {

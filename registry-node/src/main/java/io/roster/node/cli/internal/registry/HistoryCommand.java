@@ -62,7 +62,7 @@ public final class HistoryCommand implements RosterCommand {
       admin.print("");
     }
     admin.print(
-        "The history goes back to %s (%s). Earlier owners may be missing."
+        "Owners that ended before %s (%s) may be missing."
             .formatted(time(report.sinceMs()), ZoneId.systemDefault()));
     printNodes("Nodes that did not reply: ", report.silentNodes());
     printNodes("Nodes that are too old to have a history: ", report.oldNodes());

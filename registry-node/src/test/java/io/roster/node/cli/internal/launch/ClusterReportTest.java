@@ -143,6 +143,15 @@ class ClusterReportTest {
     assertThat(holdings.awaitsExpiry(List.of("b"), TTL.minusSeconds(1))).isFalse();
   }
 
+  @Test
+  void a_side_counts_a_name_that_was_registered_after_its_first_node_was_read() {
+    var later = new NodeHoldings(1, Map.of("greeter", "1"), Map.of(), List.of());
+    var holdings = Map.of("a", NodeHoldings.NONE, "b", later);
+
+    assertThat(NodeHoldings.visibleOn(List.of("a", "b"), holdings)).isOne();
+    assertThat(NodeHoldings.visibleOn(List.of("a", "c"), holdings)).isZero();
+  }
+
   private static List<String> between(
       Map<String, NodeHoldings> before, Map<String, NodeHoldings> after) {
     return NameOutcome.between(before, after, Set.of()).stream()

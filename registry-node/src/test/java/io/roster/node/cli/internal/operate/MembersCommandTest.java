@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.internal.AdminGson;
+import io.roster.node.log.internal.LogHealth;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -189,6 +190,18 @@ class MembersCommandTest {
     assertThat(MembersCommand.text(members, rows).lines().limit(4))
         .map(line -> line.replaceAll(".*  ", ""))
         .containsExactly("commit", "0123abcd 2026-03-04", "-", "-");
+  }
+
+  @Test
+  void an_absent_voter_is_shown_without_a_lag() {
+    var voters =
+        List.of(
+            new LogHealth.Row("a", "absent", 333L, "", false, false),
+            new LogHealth.Row("b", "voting", 2L, "", false, false));
+    var log = new LogHealth("c", List.of(), voters, List.of(), List.of(), "", false);
+
+    assertThat(MembersCommand.voters(log).lines())
+        .containsExactly("voters: a absent, b voting (lag 2)");
   }
 
   private static String text(Members members) {
