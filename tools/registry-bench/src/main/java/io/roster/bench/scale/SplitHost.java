@@ -28,12 +28,15 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A JVM with all nodes of one side of a {@link SplitRun}. Each name gets a process of its own.
  * Times are those of {@link System#nanoTime}, which all JVMs of a Linux machine share.
  */
 final class SplitHost {
+  private static final Logger LOG = LoggerFactory.getLogger(SplitHost.class);
   private static final int BASE_PORT = 7_000;
 
   /** The registrations that one JVM has in progress. */
@@ -85,6 +88,7 @@ final class SplitHost {
     requests.on("members", count -> lacking(node -> members(node) == Long.parseLong(count)));
     requests.on("links", count -> lacking(node -> links(node) == Long.parseLong(count) - 1));
     requests.on("ready", _ -> lacking(node -> node.view().readiness().ready()));
+    requests.act("explain", _ -> logUnready());
     requests.act("fill", _ -> register(name -> layout.sideOf(layout.homeOf(name)) == side));
     requests.act("take", _ -> register(name -> layout.sideOf(layout.homeOf(name)) != side));
     requests.act("restart", node -> restart(Integer.parseInt(node)));
@@ -162,6 +166,15 @@ final class SplitHost {
 
   private static long links(RosterNode node) {
     return node.transport().peers().size();
+  }
+
+  private void logUnready() {
+    for (RosterNode node : nodes.values()) {
+      var readiness = node.view().readiness();
+      if (!readiness.ready()) {
+        LOG.warn("{} is not ready: {}", node.id(), readiness.failing());
+      }
+    }
   }
 
   private long lacking(Predicate<RosterNode> condition) {

@@ -237,8 +237,11 @@ final class SplitRun {
         () ->
             LoadNode.askAll(hosts, side -> request + " " + nodesOfSide.applyAsInt(side)).stream()
                 .allMatch(lacking -> lacking[0] == 0);
-    checkState(
-        POLL.until(STEP_MAX, isDone), "expected all nodes to pass '%s' in %s", request, STEP_MAX);
+    if (!POLL.until(STEP_MAX, isDone)) {
+      var _ = sum("explain");
+      throw new IllegalStateException(
+          "expected all nodes to pass '%s' in %s: see %s".formatted(request, STEP_MAX, logs));
+    }
   }
 
   private void awaitOneOwnerEach() throws InterruptedException {
