@@ -65,7 +65,11 @@ class HistoryCommandIT {
               Optional.empty());
 
       eventually(
-          () -> run(a, NAME), owner.toString(), "Crashed: disk full", "that ended before", "exit 0");
+          () -> run(a, NAME),
+          owner.toString(),
+          "Crashed: disk full",
+          "that ended before",
+          "exit 0");
       eventually(() -> run(a, NAME, "--json"), "\"cause\":\"crashed\"", "\"silentNodes\":[]");
       eventually(() -> admin.get("/history").toString(), NAME, "disk full");
       eventually(
