@@ -73,6 +73,13 @@ class NamesCommandIT {
     assertThat(err.toString()).contains("expected --names from 1000 to").hasLineCount(1);
   }
 
+  @Test
+  void a_folder_that_is_no_trained_archive_is_refused(@TempDir Path folder) {
+    assertThat(run(List.of("--archive=" + folder))).isEqualTo(RosterCommand.USAGE);
+
+    assertThat(err.toString()).contains("'roster --train'").hasLineCount(1);
+  }
+
   private void assertFigures(int rows) {
     var result = JsonParser.parseString(out.toString().lines().toList().getLast());
     assertThat(result.getAsJsonObject().getAsJsonArray("rows").asList())

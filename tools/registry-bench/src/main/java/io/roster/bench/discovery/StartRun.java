@@ -13,6 +13,7 @@ import io.roster.bench.Workload;
 import io.roster.bench.load.ServerProcesses;
 import io.roster.bench.store.Once;
 import io.roster.node.cli.Main;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.log.internal.file.FirstStartMark;
@@ -39,10 +40,16 @@ import java.util.stream.IntStream;
  * Starts three new servers until each has granted a lease and a name over HTTP, weighs them, and
  * watches them at rest. Roster's servers run the command {@code roster node}.
  *
+ * @param archive an unpacked archive with its AOT cache. Without one, the nodes have this JVM's
+ *     class path, whose demo and drills have workers, so that even voters run Hazelcast
  * @param rest how long the servers settle, and then how long they are watched
  * @param runs how many clusters of each kind are measured
  */
-public record StartRun(List<String> jvmOptions, Path logs, Duration rest, int runs) {
+public record StartRun(
+    Optional<Path> archive, List<String> jvmOptions, Path logs, Duration rest, int runs) {
+  /** The file that {@code roster --train} creates in an archive. */
+  public static final String CACHE = "node.aot";
+
   private static final int SERVERS = 3;
   private static final int HTTP_OFFSET = 400;
 
@@ -159,9 +166,15 @@ public record StartRun(List<String> jvmOptions, Path logs, Duration rest, int ru
   }
 
   /** As the launchers do, this gives voters the cache without Hazelcast. The last option wins. */
-  private static List<String> classCache(Mode mode) {
+  private List<String> classCache(Mode mode) throws IOException {
     var options = new ArrayList<>(JvmLaunch.classCache());
-    String voters = System.getProperty("nodes.classCache", "") + ".voters";
+    String cache = System.getProperty("nodes.classCache", "");
+    if (archive.isPresent()) {
+      cache = archive.get().resolve(CACHE).toString();
+      options.addAll(ChildJvm.cacheOptions(cache));
+      options.addAll(List.of("-cp", Files.readString(Path.of(cache + ".jars")).strip()));
+    }
+    String voters = cache + ".voters";
     if (mode != Mode.PLAIN && Files.exists(Path.of(voters))) {
       options.add("-XX:AOTCache=" + voters);
     }

@@ -2,6 +2,8 @@ package io.roster.bench.names;
 
 import io.roster.bench.BenchOptions;
 import io.roster.bench.Effort;
+import io.roster.bench.discovery.StartRun;
+import io.roster.node.cli.CommandFailure;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,14 +74,26 @@ public final class NamesBench {
       description = "The folder for the nodes' logs. Default: a temporary one.")
   private @Nullable Path logs;
 
+  @Option(
+      names = "--archive",
+      paramLabel = "FOLDER",
+      description =
+          "An unpacked archive for the group start, after its 'roster --train'. Default: this"
+              + " checkout, whose nodes have workers and therefore run Hazelcast.")
+  private @Nullable Path archive;
+
   /** Runs the benchmark and returns the exit code. */
   public int run(BenchOptions options, CommandSpec spec) throws IOException, InterruptedException {
+    if (archive != null && !Files.isReadable(archive.resolve(StartRun.CACHE))) {
+      throw CommandFailure.usage(
+          "expected an archive in which 'roster --train' has run, got: " + archive);
+    }
     Consumer<String> progress = BenchOptions.progress(spec);
     var plan = plan(options.effort() == Effort.QUICK, progress);
     progress.accept("logs: " + plan.logs());
     var noNamespaces = NetnsSupport.missing();
     noNamespaces.ifPresent(reason -> progress.accept("the heal is left out: " + reason));
-    try (var workloads = new NamesWorkloads(plan, peers)) {
+    try (var workloads = new NamesWorkloads(plan, peers, Optional.ofNullable(archive))) {
       return options.run(workloads.suite(noNamespaces.isEmpty()), spec);
     }
   }

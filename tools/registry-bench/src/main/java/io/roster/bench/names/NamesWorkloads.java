@@ -12,10 +12,12 @@ import io.roster.bench.beam.BeamPeer;
 import io.roster.bench.discovery.StartRun;
 import io.roster.bench.names.NamesBench.Peers;
 import io.roster.bench.store.Once;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** The rows of {@code roster bench names} and their goals. */
@@ -26,6 +28,7 @@ final class NamesWorkloads implements AutoCloseable {
 
   private final NamesPlan plan;
   private final Peers peers;
+  private final Optional<Path> archive;
   private final NamesRun run;
   private final NamesRun voters;
   private final Peer hazelcast = Peer.of("Hazelcast", (_, _) -> onHazelcast()).late(this::close);
@@ -33,7 +36,8 @@ final class NamesWorkloads implements AutoCloseable {
   private final Peer cachedZooKeeper;
   private final Peer zooKeeper;
 
-  NamesWorkloads(NamesPlan plan, Peers peers) {
+  NamesWorkloads(NamesPlan plan, Peers peers, Optional<Path> archive) {
+    this.archive = archive;
     this.plan = plan;
     this.peers = peers;
     run = new NamesRun(plan, false);
@@ -77,7 +81,8 @@ final class NamesWorkloads implements AutoCloseable {
   private Group start() {
     var options = new ArrayList<>(NamesCluster.weighed(JvmKind.REGISTRY));
     options.addAll(plan.jvmOptions());
-    return new StartRun(options, plan.logs(), plan.round().multipliedBy(5), NamesCluster.ROUNDS)
+    return new StartRun(
+            archive, options, plan.logs(), plan.round().multipliedBy(5), NamesCluster.ROUNDS)
         .group(peers == Peers.ALL);
   }
 
