@@ -27,11 +27,9 @@ final class KeyWaiters<K> {
 
   /** Wakes the waiters. The key must already be visible to lookups. */
   void claimed(K key) {
-    if (!gates.isEmpty()) {
-      Gate gate = gates.remove(key);
-      if (gate != null) {
-        gate.claimed.countDown();
-      }
+    Gate gate = gates.remove(key);
+    if (gate != null) {
+      gate.claimed.countDown();
     }
   }
 

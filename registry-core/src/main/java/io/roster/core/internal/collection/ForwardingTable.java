@@ -59,7 +59,7 @@ public final class ForwardingTable {
   }
 
   public Optional<Pid> find(Pid pid) {
-    ReentrantLock lock = moving.isEmpty() ? null : moving.get(pid);
+    ReentrantLock lock = moving.get(pid);
     if (lock == null) {
       return lookUp(pid);
     }

@@ -93,7 +93,7 @@ public final class ProcessHolders {
 
   /** A process has exited, and none of its code runs. */
   public void returned(Pid pid) {
-    Holder holder = holders.isEmpty() ? null : holders.remove(pid);
+    Holder holder = holders.remove(pid);
     if (holder != null) {
       holder.end();
     }

@@ -77,9 +77,7 @@ public final class DownChildren {
 
   /** The news of a start can come after the exit of the same process. */
   public void onStarted(Key child, Pid pid) {
-    if (!down.isEmpty()) {
-      down.computeIfPresent(child, (same, exit) -> exit.pid.equals(pid) ? exit : null);
-    }
+    down.computeIfPresent(child, (same, exit) -> exit.pid.equals(pid) ? exit : null);
   }
 
   public void remove(Key child) {
