@@ -92,7 +92,8 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       return List.of();
     }
     if (now >= roundAt) {
-      // Not by Ticks: a round that is a little short would miss the limits that are whole rounds.
+      // Not by SharedTicks: a round that is a little short would miss the limits that are whole
+      // rounds.
       roundAt = now + settings.round();
       round();
     } else {

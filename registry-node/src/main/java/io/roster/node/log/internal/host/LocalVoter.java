@@ -3,9 +3,9 @@ package io.roster.node.log.internal.host;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
+import io.roster.core.internal.pace.SharedTicks;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
-import io.roster.core.machine.Ticks;
 import io.roster.core.time.Timers;
 import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.message.LogMessage;
@@ -124,7 +124,9 @@ final class LocalVoter {
 
   private void tick(LogVoter voter) {
     if (!voter.isClosed()) {
-      context.scheduler().after(Ticks.delay(context.scheduler(), LogVoter.TICK), () -> tick(voter));
+      context
+          .scheduler()
+          .after(SharedTicks.delay(context.scheduler(), LogVoter.TICK), () -> tick(voter));
       voter.tick();
     }
   }
@@ -133,7 +135,7 @@ final class LocalVoter {
   private void reportWhileBusy(LogVoter voter) {
     if (!voter.isClosed()) {
       Timers timers = viewThread instanceof Part part ? part.timers() : viewThread;
-      timers.after(Ticks.delay(viewThread, BUSY_PERIOD), () -> reportWhileBusy(voter));
+      timers.after(SharedTicks.delay(viewThread, BUSY_PERIOD), () -> reportWhileBusy(voter));
       voter.busyNotice(viewThread.nowNanos()).ifPresent(announcer);
     }
   }

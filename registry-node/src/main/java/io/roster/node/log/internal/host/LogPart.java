@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.pace.SharedTicks;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
-import io.roster.core.machine.Ticks;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
@@ -202,7 +202,7 @@ public final class LogPart {
   }
 
   private void tick() {
-    viewThread.after(Ticks.delay(viewThread, TICK), this::tick);
+    viewThread.after(SharedTicks.delay(viewThread, TICK), this::tick);
     if (voter.running().filter(LogVoter::isBlocked).isPresent()) {
       announce(Status.unusable(context.wish(), "its disk is blocked"));
     }

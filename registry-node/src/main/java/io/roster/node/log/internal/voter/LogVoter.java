@@ -4,7 +4,7 @@ import com.google.common.base.Throwables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
-import io.roster.core.machine.Ticks;
+import io.roster.core.internal.pace.SharedTicks;
 import io.roster.node.log.internal.file.UnusableLogException;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Busy;
@@ -125,7 +125,7 @@ public final class LogVoter {
             open.ifPresent(it -> it.reviewLeadership(distances, givesWay(), holdsTime));
           }
           if (repeats) {
-            repeatNanos = Ticks.next(now, PresentVoters.STATUS_PERIOD_NANOS);
+            repeatNanos = SharedTicks.next(now, PresentVoters.STATUS_PERIOD_NANOS);
             distances.ping(present.known.voters(), watch.lastSyncNanos(), givesWay());
             announce(); // The pings wait for it.
             open.ifPresent(it -> it.founder.repeat());

@@ -4,8 +4,8 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.SharedTicks;
 import io.roster.core.machine.Machine;
-import io.roster.core.machine.Ticks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -122,7 +122,7 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     }
     if (nowNanos >= renewNanos) {
       boolean hurries = phase == Phase.WAITING && nowNanos < hurryUntilNanos;
-      renewNanos = Ticks.next(nowNanos, hurries ? HURRIED_RENEW_NANOS : RENEW_NANOS);
+      renewNanos = SharedTicks.next(nowNanos, hurries ? HURRIED_RENEW_NANOS : RENEW_NANOS);
       findDisagreeing();
       // A voter that is ready must grant too, because a rolling restart then stops the next one.
       if (!isLeaving && !(voters.contains(self.name()) && voter.isSilent(nowNanos))) {

@@ -1,4 +1,4 @@
-package io.roster.core.machine;
+package io.roster.core.internal.pace;
 
 import io.roster.core.time.Ticker;
 import java.time.Duration;
@@ -6,12 +6,10 @@ import java.time.Duration;
 /**
  * Puts periodic work on the multiples of its period, so that the parts of an idle node work at the
  * same moments. Waking a processor that has gone to sleep costs more than such work.
- *
- * @hidden Internal: public only for Roster's own packages.
  */
-public final class Ticks {
+public final class SharedTicks {
 
-  private Ticks() {}
+  private SharedTicks() {}
 
   /**
    * The time of the next tick. It is at most a period away, so nothing is noticed later, and at
