@@ -30,7 +30,6 @@ public final class KnownLog {
   private volatile Seen seen;
   private volatile List<NodeName> voters;
   private volatile Set<NodeName> dissenters = Set.of();
-  private int changes;
   private Runnable onChange = () -> {};
 
   public KnownLog(NodeName self, List<NodeName> wish, Seen remembered, boolean isFirstStart) {
@@ -59,14 +58,8 @@ public final class KnownLog {
     return dissenters;
   }
 
-  /** Grows with each change of the log or of the dissenters. */
-  synchronized int changes() {
-    return changes;
-  }
-
-  public synchronized void setDissenters(Set<NodeName> nodes) {
+  public void setDissenters(Set<NodeName> nodes) {
     dissenters = nodes;
-    changes++;
   }
 
   /** Runs the listener now and after each change of {@link #seen}. It must not block. */
@@ -114,10 +107,9 @@ public final class KnownLog {
     copies.remove(voter);
   }
 
-  private synchronized void set(Seen next) {
+  private void set(Seen next) {
     voters = votersOf(next);
     seen = next;
-    changes++;
     onChange.run();
   }
 }

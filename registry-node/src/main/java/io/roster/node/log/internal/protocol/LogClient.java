@@ -58,15 +58,11 @@ public final class LogClient implements ReplicatedLog {
 
   private Lineage lineage = Lineage.NONE;
   private long position;
-  private int tickedKnown;
   private long unacknowledgedBytes;
   private long followedNanos;
   private long submittedNanos;
   private Timers.Scheduled wakeUp = () -> false;
   private boolean hasGap;
-
-  /** Whether a status or a feeder has changed since the last tick. */
-  private boolean hasNews;
 
   /** Whether the view may be wrong. It then takes no changes, and waits for a snapshot. */
   private boolean isDoubted;
@@ -126,7 +122,6 @@ public final class LogClient implements ReplicatedLog {
       case Status voter -> {
         voter.progress().ifPresent(it -> witnessed.merge(from.name(), it, Progress::then));
         if (present.heard(from.name(), voter)) {
-          hasNews = true; // Only the next review compares a feeder's new digests with the source's.
           chooseSource();
         }
       }
@@ -152,12 +147,8 @@ public final class LogClient implements ReplicatedLog {
 
   public void tick() {
     long now = scheduler.nowNanos();
-    int known = present.known.changes();
-    if (present.forgetSilent() || hasNews || known != tickedKnown) {
-      hasNews = false;
-      tickedKnown = known;
-      chooseSource();
-    }
+    var _ = present.forgetSilent();
+    chooseSource();
     proposals.expire(
         now, status.isStoppedByTrouble() ? FAILED_DISKS_NANOS : Long.MAX_VALUE, status::obstacle);
     if (hasGap || now - followedNanos >= REPEAT_NANOS) {
@@ -222,7 +213,6 @@ public final class LogClient implements ReplicatedLog {
         feeders.clear();
       }
       feeders.fed(from, image.position());
-      hasNews = true;
       lineage = snapshot.lineage();
       position = image.position();
       receipt = null;
@@ -238,7 +228,6 @@ public final class LogClient implements ReplicatedLog {
         position++;
         unacknowledgedBytes += LogMessage.weight(change);
         feeders.fed(from, position);
-        hasNews = true;
         view.apply(change);
       }
     }
