@@ -111,7 +111,7 @@ cryptography_options() {
 
 # Those options would override the user's, also in $node_args. GraalVM's compiler has no node limit.
 can_limit_compiler() {
-  [ -z "$chooses_tiers" ] && ! grep -qE '^[^#]*(Tiered|Tier4|CompilationMode|JVMCI|CICompilerCount|GRAALVM)' \
+  [ -z "$chooses_tiers" ] && ! grep -qE '^[^#]*(Tiered|JVMCI|CICompilerCount|GRAALVM)' \
     "$node_args" "$(dirname "$(readlink -f "$java")")/../release"
 }
 
@@ -145,7 +145,8 @@ tune_node() {
     pages=-XX:+UseTransparentHugePages
   fi
   has_few_processors || return 0
-  if [ -z "$chooses_tiers" ] && ! grep -qE '^[^#]*(Tier4|CompileThresholdScaling|-TieredCompilation|CompilationMode)' "$node_args"; then
+  ! grep -qE '^[^#]*(Tier4|CompileThresholdScaling|-TieredCompilation|CompilationMode)' "$node_args" || chooses_tiers=yes
+  if [ -z "$chooses_tiers" ]; then
     late_compiler=$(printf -- '-XX:Tier4%s ' InvocationThreshold=50000 MinInvocationThreshold=6000 CompileThreshold=150000 BackEdgeThreshold=400000)
   fi
   compiler=$late_compiler

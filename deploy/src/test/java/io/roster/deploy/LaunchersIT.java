@@ -184,7 +184,11 @@ class LaunchersIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"conf/node.args, -XX:TieredStopAtLevel=4", "release, GRAALVM_VERSION=25"})
+  @CsvSource({
+    "conf/node.args, -XX:TieredStopAtLevel=4",
+    "conf/node.args, -XX:CompileThresholdScaling=2",
+    "release, GRAALVM_VERSION=25"
+  })
   void a_compiler_that_the_installation_chooses_is_not_limited(String file, String line)
       throws Exception {
     Files.writeString(folder.resolve(file), line);
