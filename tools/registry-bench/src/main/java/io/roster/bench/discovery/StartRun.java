@@ -172,6 +172,7 @@ public record StartRun(
     if (archive.isPresent()) {
       cache = archive.get().resolve(CACHE).toString();
       options.addAll(ChildJvm.cacheOptions(cache));
+      // Only the archive's jars, because the benchmark's own would bring modules with workers.
       options.addAll(List.of("-cp", Files.readString(Path.of(cache + ".jars")).strip()));
     }
     String voters = cache + ".voters";

@@ -214,6 +214,9 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
             .filter(slot -> slot.awaitsTurn)
             .sorted(Comparator.comparingInt(slot -> slot.failures))
             .toList();
+    if (waiting.isEmpty()) {
+      return;
+    }
     var dialling = slots.values().stream().filter(PeerSlot::usesTurn).toList();
     long firsts = dialling.stream().filter(slot -> slot.failures == 0).count();
     long repeats = dialling.size() - firsts;
