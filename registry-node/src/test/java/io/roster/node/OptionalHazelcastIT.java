@@ -81,7 +81,9 @@ class OptionalHazelcastIT {
   @Test
   void a_voter_without_workers_loads_no_class_of_hazelcast() throws Exception {
     Path classes = root.resolve("classes.txt");
-    var environment = Map.of("JDK_JAVA_OPTIONS", "-Xlog:class+load:file=" + classes);
+    // A JVM loads all classes of an AOT cache, whether or not it needs them.
+    var environment =
+        Map.of("JDK_JAVA_OPTIONS", "-XX:AOTMode=off -Xlog:class+load:file=" + classes);
     String[] command = {"node", "--name=a", "--port=0", "--json", "--quorum=a"};
 
     try (var jvm = NodeJvm.start(root, environment, Main.class, command)) {

@@ -19,6 +19,7 @@ import io.roster.node.hazelcast.internal.MemberAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,7 +50,10 @@ public final class HazelcastMembers {
   public static void blockBackups(String key, CountDownLatch released) {
     for (var instance : all()) {
       var partition = instance.getPartitionService().getPartition(key);
-      if (!requireNonNull(partition.getOwner()).localMember()) {
+      // A member has no owners until the master's table of partitions has reached it.
+      var owner =
+          await().atMost(Duration.ofMinutes(1)).until(partition::getOwner, Objects::nonNull);
+      if (!requireNonNull(owner).localMember()) {
         operations(instance)
             .execute(
                 new PartitionSpecificRunnable() {

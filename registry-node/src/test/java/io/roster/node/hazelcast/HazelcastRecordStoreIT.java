@@ -168,6 +168,7 @@ class HazelcastRecordStoreIT {
   void a_write_is_not_answered_before_a_backup_has_it() throws Exception {
     var name = new ProcessName("orders");
     var opened = open(arbiters.get(0), name);
+    awaitPartitions(3);
     var released = new CountDownLatch(1);
     var answer = new CompletableFuture<RecordAnswer>();
     try {
@@ -188,6 +189,7 @@ class HazelcastRecordStoreIT {
   void a_partition_that_times_out_is_not_sent_everything_that_waits() {
     var name = new ProcessName("orders");
     var write = write(open(arbiters.get(0), name), "a");
+    awaitPartitions(3);
     var released = new CountDownLatch(1);
     var answers = new ConcurrentLinkedQueue<RecordAnswer>();
     try {
