@@ -89,10 +89,13 @@ final class Registrations {
     if (!holder.id().equals(registered.id())) {
       return;
     }
-    if (valid) {
-      confirmed(attempt.get(), holder);
-    } else {
+    if (!valid) {
       retryWithout(attempt.get(), holder);
+    } else if (state.hasExited.test(holder)) {
+      // Replies have no number, so this can be the one to a question from before the exit.
+      pause(attempt.get(), "the release by node " + holder.owner().node().name());
+    } else {
+      confirmed(attempt.get(), holder);
     }
     advance();
   }

@@ -86,6 +86,25 @@ class TransferTest {
     assertThat(b.replies.get(registration)).isInstanceOf(Registration.Refused.class);
   }
 
+  /** The reply to an earlier question can still be on its way when the exit becomes known. */
+  @Test
+  void a_confirmation_does_not_count_for_an_owner_whose_exit_is_known() {
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    var owner = a.spawn();
+    a.register(ORDERS, owner);
+    cluster.runFor(1_000);
+    b.table.followExits(claim -> claim.owner().equals(owner));
+    var next = b.spawn();
+
+    long registration = b.register(ORDERS, next);
+    cluster.runFor(AT_ONCE_MILLIS);
+    a.kill(owner);
+    cluster.runUntil("replied", () -> b.replies.containsKey(registration));
+
+    assertThat(b.replies).containsEntry(registration, new Registration.Registered(ORDERS, next));
+  }
+
   @Test
   void a_name_that_its_owner_released_a_moment_ago_is_not_transferred() {
     var a = cluster.on("a");
