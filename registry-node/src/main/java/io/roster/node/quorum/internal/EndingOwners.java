@@ -1,28 +1,44 @@
 package io.roster.node.quorum.internal;
 
+import com.google.common.collect.Maps;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
 
 /** Ends the processes that owned a name or a lock under a lost lease. Thread-safe. */
 final class EndingOwners {
   private static final ExitReason REASON = new ExitReason.QuorumLost("default");
 
-  private final ProcessSystem system;
+  private final Consumer<Pid> signal;
+  private final Consumer<Pid> onOverdue;
+  private final Consumer<Pid> kill;
 
-  /** Guarded by this. */
-  private final Set<Pid> warned = new HashSet<>();
+  /**
+   * Says for each owner whether its signal has been sent. After a pause, the grace period can end
+   * while another thread is still about to send it. Guarded by this.
+   */
+  private final Map<Pid, Boolean> warned = new LinkedHashMap<>();
 
   /** Guarded by this. */
   private boolean isInGrace;
 
   EndingOwners(ProcessSystem system) {
-    this.system = system;
+    this(
+        owner -> system.guarded("the loss of the quorum", () -> system.exit(owner, REASON)),
+        owner -> ProcessRuntime.of(system).onOverdue(owner, REASON),
+        // Keeps the reason, because a supervisor would restart a child that exits with Killed.
+        owner -> SignalGateway.of(system).terminate(owner, REASON));
+  }
+
+  EndingOwners(Consumer<Pid> signal, Consumer<Pid> onOverdue, Consumer<Pid> kill) {
+    this.signal = signal;
+    this.onOverdue = onOverdue;
+    this.kill = kill;
   }
 
   synchronized void beginGrace() {
@@ -35,28 +51,26 @@ final class EndingOwners {
     boolean isNew;
     synchronized (this) {
       isLate = !isInGrace;
-      isNew = isInGrace && warned.add(owner);
+      isNew = isInGrace && warned.putIfAbsent(owner, false) == null;
     }
     if (isLate) {
-      kill(owner);
+      kill.accept(owner);
     } else if (isNew) {
-      system.guarded("the loss of the quorum", () -> system.exit(owner, REASON));
+      signal.accept(owner);
+      synchronized (this) {
+        warned.replace(owner, true);
+      }
     }
   }
 
   void endGrace() {
-    List<Pid> remaining;
+    Map<Pid, Boolean> remaining;
     synchronized (this) {
       isInGrace = false;
-      remaining = List.copyOf(warned);
+      remaining = new LinkedHashMap<>(warned);
       warned.clear();
     }
-    remaining.forEach(owner -> ProcessRuntime.of(system).onOverdue(owner, REASON));
-    remaining.forEach(this::kill);
-  }
-
-  /** Keeps the reason, because a supervisor would restart a child that exits with Killed. */
-  private void kill(Pid owner) {
-    SignalGateway.of(system).terminate(owner, REASON);
+    Maps.filterValues(remaining, isSent -> isSent).keySet().forEach(onOverdue);
+    remaining.keySet().forEach(kill);
   }
 }
