@@ -135,6 +135,7 @@ class OperatorScheduleTest {
     static final Duration LATE_CUT = Duration.ofSeconds(9);
 
     private static final long CALM_NANOS = 1_500 * SimCluster.MILLI;
+    private static final long DETECTABLE_AGE_NANOS = 2_000 * SimCluster.MILLI;
 
     final QuorumSim cluster;
     Set<NodeName> wish;
@@ -262,11 +263,17 @@ class OperatorScheduleTest {
       return statuses().stream().map(it -> it.change().list()).collect(Collectors.toSet());
     }
 
+    /**
+     * The other nodes cannot detect a copy that lacks only the last few entries, and a sole voter
+     * has nobody to get them from. To stay within that limit of the manual, its copy is older.
+     */
     private Runnable cloneMachine(int node, long refusedMillis) {
       var spare = new AtomicReference<>(volumes.get(node).copy());
+      long detectableNanos = cluster.simulation.nowNanos() + DETECTABLE_AGE_NANOS;
       Runnable swap =
           () -> {
-            if (hasOwnVolumes() && hasReachedWish() && cluster.isWhole()) {
+            boolean isSafe = wish.size() > 1 || cluster.simulation.nowNanos() >= detectableNanos;
+            if (isSafe && hasOwnVolumes() && hasReachedWish() && cluster.isWhole()) {
               spare.set(volumes.set(node, requireNonNull(spare.get())));
               cluster.restart(node, cluster.nodes.get(node).voters, volumes.get(node));
               calmUntilNanos = cluster.simulation.nowNanos() + CALM_NANOS;
