@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.gson.JsonElement;
+import com.google.protobuf.ByteString;
 import io.roster.node.cli.Main;
+import io.roster.node.log.internal.file.DiskFolder;
+import io.roster.node.log.internal.file.LogFile;
 import io.roster.testkit.compatibility.service.LockLoad;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,10 +86,11 @@ class VoterUpgradeIT {
     check(client, "finished");
 
     node("c").jvm().stop();
-    byte[] log = Files.readAllBytes(folderOf("c").resolve("log"));
+    List<ByteString> records = recordsOf("c");
     start(release, "c");
     node("c").jvm().awaitFailure("start the newer Roster");
-    assertThat(folderOf("c").resolve("log")).hasBinaryContent(log);
+    // The release copies a log that ends in zeros into a new file, so the bytes can differ.
+    assertThat(recordsOf("c")).hasSizeGreaterThan(1).isEqualTo(records);
 
     // Only a majority with c can now serve the client.
     rejoin(Build.current(), "c", client);
@@ -200,6 +204,13 @@ class VoterUpgradeIT {
   private int stampOf(String voter) throws IOException {
     try (var in = Files.newInputStream(folderOf(voter).resolve("log"))) {
       return ByteBuffer.wrap(in.readNBytes(16)).getInt(12);
+    }
+  }
+
+  private List<ByteString> recordsOf(String voter) throws IOException {
+    var folder = new DiskFolder(folderOf(voter));
+    try (var log = new LogFile(folder, "roster", voter, LogFile.BYTES_MAX)) {
+      return log.open(ByteString.EMPTY);
     }
   }
 
