@@ -241,7 +241,7 @@ final class SimQuorumNode {
   }
 
   void setAside(Set<NodeName> aside, Set<NodeName> silent) {
-    log.ifPresent(it -> it.part().giveWay(aside.contains(id.name())));
+    log.ifPresent(it -> it.part().setAside(aside));
     clients.send(new ClientLeaseInput.Aside(aside));
     lines.host.send(new LineInput.Aside(silent));
   }

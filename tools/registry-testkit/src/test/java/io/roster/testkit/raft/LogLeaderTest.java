@@ -2,6 +2,7 @@ package io.roster.testkit.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.junit.internal.SimFolder;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.message.RaftPacket;
@@ -9,6 +10,7 @@ import io.roster.node.log.internal.protocol.NextEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -122,6 +124,43 @@ class LogLeaderTest {
     int term = cluster.leader().status.term();
     cluster.runMillis(4000);
     assertThat(cluster.leader().status.term()).isEqualTo(term);
+  }
+
+  @Test
+  void the_others_replace_a_leader_that_has_not_learned_that_it_is_set_aside() {
+    cluster.voters().stream()
+        .filter(it -> !it.equals(leader))
+        .forEach(it -> it.part.setAside(Set.of(leader.name)));
+
+    cluster.runMillis(1000);
+
+    assertThat(cluster.settle()).isLessThan(AT_ONCE);
+    assertThat(cluster.leader()).isNotEqualTo(leader);
+  }
+
+  @Test
+  void a_leader_that_is_set_aside_stays_if_the_others_are_no_majority() {
+    var others = cluster.voters().stream().filter(it -> !it.equals(leader)).toList();
+    others.getFirst().crash();
+    cluster.runMillis(2000);
+    others.getLast().part.setAside(Set.of(leader.name));
+
+    cluster.runMillis(3000);
+
+    assertThat(cluster.settle()).isLessThan(AT_ONCE);
+    assertThat(cluster.leader()).isEqualTo(leader);
+  }
+
+  @Test
+  void a_leader_that_is_set_aside_still_seats_a_voter_that_has_lost_its_disk() {
+    var others = cluster.voters().stream().filter(it -> !it.equals(leader)).toList();
+    others.getFirst().crash();
+    var replaced = cluster.start(others.getFirst().name, new SimFolder());
+    Stream.of(replaced, others.getLast()).forEach(it -> it.part.setAside(Set.of(leader.name)));
+
+    cluster.runMillis(3000);
+
+    cluster.recover();
   }
 
   @Test

@@ -186,6 +186,12 @@ public final class LogPart {
     voter.holdTime(holds);
   }
 
+  /** The nodes that are set aside as sick. They lead only if no other voter can. */
+  public void setAside(Set<NodeName> nodes) {
+    known.setAside(nodes);
+    giveWay(nodes.contains(context.self().name()));
+  }
+
   /** While it is sick, this voter leads only if no other can. */
   public void giveWay(boolean isSick) {
     voter.giveWay(isSick);

@@ -30,6 +30,7 @@ public final class KnownLog {
   private volatile Seen seen;
   private volatile List<NodeName> voters;
   private volatile Set<NodeName> dissenters = Set.of();
+  private volatile Set<NodeName> aside = Set.of();
   private Runnable onChange = () -> {};
 
   public KnownLog(NodeName self, List<NodeName> wish, Seen remembered, boolean isFirstStart) {
@@ -60,6 +61,14 @@ public final class KnownLog {
 
   public void setDissenters(Set<NodeName> nodes) {
     dissenters = nodes;
+  }
+
+  Set<NodeName> aside() {
+    return aside;
+  }
+
+  public void setAside(Set<NodeName> nodes) {
+    aside = nodes;
   }
 
   /** Runs the listener now and after each change of {@link #seen}. It must not block. */

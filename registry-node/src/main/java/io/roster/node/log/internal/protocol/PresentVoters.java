@@ -97,6 +97,22 @@ public final class PresentVoters {
         .toList();
   }
 
+  /** Whether this voter is set aside as sick, and enough others are sound to elect a leader. */
+  public boolean isDispensable(NodeName voter) {
+    Set<NodeName> aside = known.aside();
+    if (!aside.contains(voter)) {
+      return false;
+    }
+    Collection<VoterId> voting = known.seen().seats().voting();
+    long sound =
+        voting.stream()
+            .filter(it -> has(it) && !aside.contains(it.name()))
+            .map(it -> of(it.name()).orElseThrow())
+            .filter(it -> it.progress().isPresent() && !it.givesWay())
+            .count();
+    return 2 * sound > voting.size();
+  }
+
   /** Whether any of them reports trouble with its disk or its log. */
   public boolean hasTrouble() {
     return all().stream().anyMatch(it -> !it.trouble().isEmpty());

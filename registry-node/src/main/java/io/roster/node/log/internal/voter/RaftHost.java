@@ -168,15 +168,18 @@ final class RaftHost {
     leading().ifPresent(it -> it.heard(peer));
   }
 
+  static boolean isFromLeader(Raft raft) {
+    return raft.message() instanceof AppendEntriesRequest
+        || raft.message() instanceof RaftPacket.Compacted;
+  }
+
   private void deliver(Raft raft) {
     RaftMessage message = raft.message();
-    boolean isFromLeader =
-        message instanceof AppendEntriesRequest || message instanceof RaftPacket.Compacted;
     if (message instanceof RaftPacket.Compacted notice) {
       compactedIndex = notice.index();
     }
     hasLostSeat |=
-        isFromLeader
+        isFromLeader(raft)
             && message.getTerm() >= node.state().term()
             && raft.stored() > store.lastIndex();
     boolean standsBack =

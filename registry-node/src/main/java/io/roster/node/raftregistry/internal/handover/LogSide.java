@@ -76,7 +76,7 @@ final class LogSide {
     var _ =
         tenure.onChange(() -> requireNonNull(logPart).setDissenters(tenure.status().disagreeing()));
     SickNodes sick = SickNodes.of(system);
-    sick.onChange(() -> requireNonNull(logPart).giveWay(sick.isAside(system.node().name())));
+    sick.onChange(() -> requireNonNull(logPart).setAside(sick.aside()));
   }
 
   Transport.FrameListener start(Transport.FrameListener next) {
