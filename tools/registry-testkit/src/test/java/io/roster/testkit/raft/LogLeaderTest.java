@@ -164,6 +164,40 @@ class LogLeaderTest {
   }
 
   @Test
+  void no_leader_hands_over_to_a_voter_that_has_not_learned_that_it_is_set_aside() {
+    for (int i = 0; i < 4; i++) {
+      var five = RaftSim.of(5).started();
+      var first = five.leader();
+      var sick = five.voters().stream().filter(it -> !it.equals(first)).toList().get(i);
+      five.voters().stream()
+          .filter(it -> !it.equals(sick))
+          .forEach(it -> it.part.setAside(Set.of(sick.name)));
+
+      first.part.giveWay(true);
+
+      assertThat(five.settle()).isLessThan(AT_ONCE);
+      assertThat(five.leader()).isNotIn(first, sick);
+    }
+  }
+
+  @Test
+  void a_leader_that_is_set_aside_still_exposes_a_restored_backup() {
+    var voter =
+        cluster.voters().stream().filter(it -> !it.equals(leader)).findFirst().orElseThrow();
+    var id = voter.status.disk().orElseThrow().id();
+    var backup = voter.disk.copy();
+    cluster.confirm(leader.write());
+    cluster.runMillis(200);
+    voter.crash();
+
+    var restored = cluster.start(voter.name, backup);
+    restored.part.setAside(Set.of(leader.name));
+    cluster.runMillis(2000);
+
+    assertThat(restored.status.disk().orElseThrow().id()).isNotEqualTo(id);
+  }
+
+  @Test
   void a_stopping_leader_hands_over_and_unlocks_its_folder() throws IOException {
     var stopped = leader.part.stop();
 

@@ -80,6 +80,7 @@ public record SeatRules(VoterDisk own, PresentVoters present, VoterChange change
         .filter(it -> !it.equals(own.id()) && present.has(it))
         .filter(it -> change.target().contains(it.name()))
         .filter(it -> !present.of(it.name()).orElseThrow().givesWay())
+        .filter(it -> !present.isDispensable(it.name()))
         .toList();
   }
 

@@ -141,18 +141,9 @@ public final class LogVoter {
       if (present.heard(from.name(), status)) {
         turn(this::review);
       }
-    } else if (!present.isDispensable(from.name()) || !isHeartbeat(message)) {
+    } else {
       turn(() -> open.ifPresent(it -> it.receive(from, message)));
     }
-  }
-
-  /**
-   * A sick leader can be too slow to hand over in time. Without these messages, the others elect a
-   * successor by themselves.
-   */
-  private static boolean isHeartbeat(LogMessage message) {
-    return message instanceof Busy
-        || (message instanceof LogMessage.Raft raft && RaftHost.isFromLeader(raft));
   }
 
   public void linkUp(NodeName peer) {

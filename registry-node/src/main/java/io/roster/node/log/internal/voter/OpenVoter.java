@@ -45,7 +45,7 @@ final class OpenVoter {
   }
 
   void receive(NodeId from, LogMessage message) {
-    raft.ifPresent(it -> it.receive(from, message));
+    raft.ifPresent(it -> it.receive(from, message, present.isDispensable(from.name())));
     founder.receive(from, message);
   }
 

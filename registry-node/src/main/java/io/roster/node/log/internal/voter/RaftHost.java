@@ -146,13 +146,17 @@ final class RaftHost {
     return Optional.ofNullable(node.state().leaderState() == null ? null : lastTerm);
   }
 
-  void receive(NodeId from, LogMessage message) {
+  /**
+   * A sick leader can be too slow to hand over in time. So the heartbeats of a dispensable sender
+   * do not count, and the others elect a successor by themselves.
+   */
+  void receive(NodeId from, LogMessage message, boolean isDispensable) {
     switch (message) {
       case Raft raft when raft.to().equals(id) && raft.message().getGroupId().equals(log) ->
-          deliver(raft);
+          deliver(raft, isDispensable);
       case Progress past when past.id().equals(id) && past.log() == log ->
           hasLostSeat |= past.index() > store.lastIndex();
-      case Busy(int term) when term == node.state().term() -> heard(from.name());
+      case Busy(int term) when !isDispensable && term == node.state().term() -> heard(from.name());
       case Follow follow -> run(() -> replica.follow(node.state().log(), from.name(), follow));
       case Batch batch when leads() -> leading().orElseThrow().add(batch);
       case Batch batch when batch.proposer().equals(from) ->
@@ -168,25 +172,22 @@ final class RaftHost {
     leading().ifPresent(it -> it.heard(peer));
   }
 
-  static boolean isFromLeader(Raft raft) {
-    return raft.message() instanceof AppendEntriesRequest
-        || raft.message() instanceof RaftPacket.Compacted;
-  }
-
-  private void deliver(Raft raft) {
+  private void deliver(Raft raft, boolean isDispensable) {
     RaftMessage message = raft.message();
+    boolean isFromLeader =
+        message instanceof AppendEntriesRequest || message instanceof RaftPacket.Compacted;
     if (message instanceof RaftPacket.Compacted notice) {
       compactedIndex = notice.index();
     }
     hasLostSeat |=
-        isFromLeader(raft)
+        isFromLeader
             && message.getTerm() >= node.state().term()
             && raft.stored() > store.lastIndex();
     boolean standsBack =
         isReluctant
             && message instanceof PreVoteResponse
             && context.scheduler().nowNanos() - ledNanos < RELUCTANCE_NANOS;
-    if (!standsBack) {
+    if (!standsBack && !(isFromLeader && isDispensable)) {
       run(() -> repairs.deliver(raft));
     }
   }
