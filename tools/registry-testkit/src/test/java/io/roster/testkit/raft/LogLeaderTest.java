@@ -128,9 +128,7 @@ class LogLeaderTest {
 
   @Test
   void the_others_replace_a_leader_that_has_not_learned_that_it_is_set_aside() {
-    cluster.voters().stream()
-        .filter(it -> !it.equals(leader))
-        .forEach(it -> it.part.setAside(Set.of(leader.name)));
+    cluster.followers().forEach(it -> it.part.setAside(Set.of(leader.name)));
 
     cluster.runMillis(1000);
 
@@ -140,7 +138,7 @@ class LogLeaderTest {
 
   @Test
   void a_leader_that_is_set_aside_stays_if_the_others_are_no_majority() {
-    var others = cluster.voters().stream().filter(it -> !it.equals(leader)).toList();
+    var others = cluster.followers();
     others.getFirst().crash();
     cluster.runMillis(2000);
     others.getLast().part.setAside(Set.of(leader.name));
@@ -153,7 +151,7 @@ class LogLeaderTest {
 
   @Test
   void a_leader_that_is_set_aside_still_seats_a_voter_that_has_lost_its_disk() {
-    var others = cluster.voters().stream().filter(it -> !it.equals(leader)).toList();
+    var others = cluster.followers();
     others.getFirst().crash();
     var replaced = cluster.start(others.getFirst().name, new SimFolder());
     Stream.of(replaced, others.getLast()).forEach(it -> it.part.setAside(Set.of(leader.name)));
@@ -168,7 +166,7 @@ class LogLeaderTest {
     for (int i = 0; i < 4; i++) {
       var five = RaftSim.of(5).started();
       var first = five.leader();
-      var sick = five.voters().stream().filter(it -> !it.equals(first)).toList().get(i);
+      var sick = five.followers().get(i);
       five.voters().stream()
           .filter(it -> !it.equals(sick))
           .forEach(it -> it.part.setAside(Set.of(sick.name)));
@@ -182,8 +180,7 @@ class LogLeaderTest {
 
   @Test
   void a_leader_that_is_set_aside_still_exposes_a_restored_backup() {
-    var voter =
-        cluster.voters().stream().filter(it -> !it.equals(leader)).findFirst().orElseThrow();
+    var voter = cluster.followers().getFirst();
     var id = voter.status.disk().orElseThrow().id();
     var backup = voter.disk.copy();
     cluster.confirm(leader.write());
