@@ -224,6 +224,43 @@ class LeaseRecoveryTest {
     assertThat(((Renewed) replies.getFirst()).replies()).singleElement().isNotEqualTo(new Done());
   }
 
+  @Test
+  void a_node_that_lacks_a_record_after_its_pause_shows_the_name_while_the_host_leaves() {
+    start(0);
+    IntStream.range(0, 5_000).forEach(it -> script.open(1, "old" + it));
+    Runnable resume = script.cluster.freeze(2);
+    script.run(3_000);
+    script.open(0, "n0");
+    script.run(3_000);
+    List.of(0, 1).forEach(node -> script.cluster.delay(2, node, 500));
+    var _ = script.cluster.delay(1, 2, 300);
+    resume.run();
+    var table = script.cluster.nodes.get(2).table.table();
+    runUntil(() -> table.claim("n0").isPresent());
+    assertThat(reservationsOn(2)).isZero();
+
+    var _ = script.cluster.stop(List.of(script.cluster.nodes.getFirst()));
+
+    for (int millis = 0; millis < 10_000; millis += 10) {
+      script.run(10);
+      assertThat(table.claim("n0")).as("after %d ms", millis).isPresent();
+    }
+    assertThat(claimsOn(1) + claimsOn(2)).isOne();
+  }
+
+  @Test
+  void a_host_leaves_without_a_node_that_does_not_catch_up() {
+    start(0);
+    script.open(0, "n0");
+    var _ = script.cluster.nodes.getLast().pause();
+    var _ = script.register(0, "large", "missed");
+    script.cluster.nodes.getFirst().clients.leave(() -> {});
+
+    script.run(2_500);
+    assertThat(script.cluster.nodes.getFirst().clients.processes).hasSize(2);
+    runUntil(() -> script.cluster.nodes.getFirst().clients.processes.size() < 2);
+  }
+
   private void start(int voters) {
     script = new LeaseScript(voters);
     script.open(0, "large");

@@ -124,7 +124,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
             key -> new WaitRoute(key, peers, records, router),
             resources.lines(),
             effects::add);
-    moves = new LeaseMoves(peers, agenda, hosted, calls, effects::add);
+    moves = new LeaseMoves(peers, agenda, rounds, hosted, calls, effects::add);
     records.listen(new RecordListener());
   }
 
@@ -342,7 +342,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case KeepAhead keep -> router.standIn.received(channel, keep);
       case Query(LeaseKey key) -> replication.queried(from, key);
       case Synced() -> channel.downloads.whenIdle(() -> synced(channel));
-      case Merged() -> channel.downloads.whenIdle(() -> merged(from));
+      case Merged() -> channel.downloads.whenIdle(() -> merged(channel));
       case Mark(long round) -> rounds.marked(channel, round);
       case Seen(long round) -> rounds.seen(channel, round);
       case Call call -> {
@@ -365,9 +365,10 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     channel.add(new Merged());
   }
 
-  private void merged(NodeId peer) {
-    records.merged(peer);
-    setMerged(peer, true);
+  private void merged(LeaseChannel channel) {
+    channel.isMerged = true;
+    records.merged(channel.peer);
+    setMerged(channel.peer, true);
   }
 
   private void receiveFromOld(NodeId from, RegistryWire.BetweenNodes message) {

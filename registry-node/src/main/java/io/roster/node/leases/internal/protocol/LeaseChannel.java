@@ -88,6 +88,9 @@ final class LeaseChannel {
   /** Whether all records of the peer have arrived. */
   boolean isSynced;
 
+  /** Whether the peer has said that it has all records of this node. */
+  boolean isMerged;
+
   /** When the peer last acknowledged further messages. */
   long progressNanos = Long.MIN_VALUE;
 

@@ -37,6 +37,7 @@ final class LeaseMoves {
 
   private final LeasePeers peers;
   private final Agenda agenda;
+  private final LeaseRounds rounds;
   private final HostedLeases hosted;
   private final LeaseCalls calls;
   private final Consumer<ClientLeaseEffect> effects;
@@ -49,11 +50,13 @@ final class LeaseMoves {
   LeaseMoves(
       LeasePeers peers,
       Agenda agenda,
+      LeaseRounds rounds,
       HostedLeases hosted,
       LeaseCalls calls,
       Consumer<ClientLeaseEffect> effects) {
     this.peers = peers;
     this.agenda = agenda;
+    this.rounds = rounds;
     this.hosted = hosted;
     this.calls = calls;
     this.effects = effects;
@@ -63,8 +66,23 @@ final class LeaseMoves {
     if (!hosted.isLeaving()) {
       unfit = lastResorts;
       waiting.addAll(hosted.leave());
-      proceed();
+      awaitPeers(agenda.now() + LeaseTimes.CATCH_UP);
     }
+  }
+
+  /** A node that shows a lease's names but lacks its record would lose them during the move. */
+  private void awaitPeers(long untilNanos) {
+    if (waiting.isEmpty()
+        || agenda.now() >= untilNanos
+        || peers.channels().stream().noneMatch(this::isCatchingUp)) {
+      proceed();
+    } else {
+      agenda.after(LeaseTimes.DRAIN_POLL, () -> awaitPeers(untilNanos));
+    }
+  }
+
+  private boolean isCatchingUp(LeaseChannel channel) {
+    return !peers.isAside(channel.peer) && (!channel.isMerged || rounds.isBehind(channel.peer));
   }
 
   private void proceed() {

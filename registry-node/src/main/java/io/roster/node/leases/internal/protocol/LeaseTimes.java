@@ -60,6 +60,9 @@ public final class LeaseTimes {
   /** A pulse that is later than this shows that the node was paused. */
   static final long PAUSE = MILLISECONDS.toNanos(1_000);
 
+  /** How long a leaving node keeps its leases for a peer that lacks some of its records. */
+  static final long CATCH_UP = MILLISECONDS.toNanos(3_000);
+
   /** How often a leaving node looks whether a lease can move. */
   static final long DRAIN_POLL = MILLISECONDS.toNanos(5);
 
