@@ -43,6 +43,14 @@ final class ClientWatches {
   private final Map<Long, NameFeed> feeds = new ConcurrentHashMap<>();
   private final FollowedWatches followed;
 
+  /** One success is enough, because the client has used other nodes only before this connection. */
+  private volatile CompletableFuture<Boolean> catchUp = CompletableFuture.completedFuture(false);
+
+  /** The watches that have waited for {@link #catchUp} open on threads of their own. */
+  private final Object opening = new Object();
+
+  private volatile boolean isClosed;
+
   /** The watches between two polls. A client that polls too late starts with a new snapshot. */
   private final Map<NameFeed, Timers.Scheduled> idle = new ConcurrentHashMap<>();
 
@@ -61,9 +69,30 @@ final class ClientWatches {
       resume(poll, reply);
     } else if (poll.then() == RegistryRequest.AfterSnapshot.END) {
       smallSnapshot(poll).ifPresentOrElse(reply, () -> open(poll, reply));
-    } else {
+    } else if (catchUp.getNow(false)) {
       open(poll, reply);
+    } else {
+      directory.earlyWatches.take(WATCH_BYTES).ifPresentOrElse(reply, () -> openLater(poll, reply));
     }
+  }
+
+  private void openLater(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+    Runnable task =
+        () -> {
+          directory.earlyWatches.giveBack(WATCH_BYTES);
+          try {
+            open(poll, reply);
+          } catch (IllegalArgumentException e) {
+            reply.accept(new Failed(Problem.INVALID, String.valueOf(e.getMessage())));
+          }
+          if (isClosed) {
+            close();
+          }
+        };
+    if (catchUp.isDone() && !catchUp.join()) {
+      catchUp = directory.catchUp();
+    }
+    var _ = catchUp.thenRunAsync(task, Thread::startVirtualThread);
   }
 
   private Optional<Changes> smallSnapshot(RegistryRequest.Poll poll) {
@@ -71,6 +100,12 @@ final class ClientWatches {
   }
 
   private void open(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+    synchronized (opening) {
+      openIfRoom(poll, reply);
+    }
+  }
+
+  private void openIfRoom(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
     int count = feeds.size();
     if (count >= WATCHES_MAX || count - followed.size() >= SINGLE_MAX) {
       reply.accept(new Failed(Problem.FULL, "the client already has " + count + " watches"));
@@ -229,6 +264,7 @@ final class ClientWatches {
   }
 
   void close() {
+    isClosed = true;
     var _ = endAllIdle();
     feeds.keySet().forEach(this::unwatch);
   }

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -76,6 +77,9 @@ public final class NameDirectory {
 
   /** Runs a task when the current change of a name has reached all its watches. */
   final Executor afterChange;
+
+  /** The watches of Java clients that wait for a {@link #catchUp}. */
+  final Allowance earlyWatches;
 
   private final NodeId self;
   private final Ticker clock;
@@ -119,6 +123,7 @@ public final class NameDirectory {
     needsQuorum = ports.quorum().isEnabled();
     afterChange = ports.table().part();
     watches = new Allowance(budget, WATCHES_MAX, "watches of a node");
+    earlyWatches = new Allowance(budget, WATCHES_MAX, "watches that wait for a snapshot");
     waiting = new Allowance(budget, WAITING_MAX, "waiting lookups");
     certainty =
         new Certainty(
@@ -316,9 +321,28 @@ public final class NameDirectory {
         .whenComplete((_, _) -> waiting.giveBack(0));
   }
 
-  /** Starts a watch within the {@code allowed} prefixes, which the caller must close. */
+  /**
+   * Completes when this node shows the names that others have shown so far, or with false if it
+   * cannot. A watch that comes from another node would otherwise lose the newest names for a
+   * moment. Dependent stages must not block.
+   */
+  CompletableFuture<Boolean> catchUp() {
+    if (isLeaving || !certainty.hasQuorum()) {
+      return completedFuture(false);
+    }
+    var isDone = new CompletableFuture<Boolean>();
+    engine.catchUpWithPeers(CURRENT_WAIT, isDone::complete);
+    return isDone.completeOnTimeout(false, SYNC_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Starts a watch within the {@code allowed} prefixes, which the caller must close. Blocks to
+   * {@link #catchUp}.
+   */
   public NameFeed watch(String prefix, List<String> allowed) {
-    return watch(prefix, allowed, WATCH_BYTES);
+    String checked = RegistryInput.prefix(prefix);
+    var _ = Waits.await(catchUp(), false);
+    return watch(checked, allowed, WATCH_BYTES);
   }
 
   NameFeed watch(String prefix, List<String> allowed, int bytes) {

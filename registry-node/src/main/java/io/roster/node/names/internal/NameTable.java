@@ -132,6 +132,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return table().reservations.of(name.value());
   }
 
+  /** Whether no changes of that member are known to be missing. */
+  public boolean isCurrent(NodeId peer) {
+    return state.peers.stream(peer).filter(PeerStream::isCurrent).isPresent();
+  }
+
   public NameSet namesOf(Pid local) {
     return state.own.namesOf(local);
   }

@@ -33,6 +33,14 @@ public interface NameEngine {
   void catchUp(Duration timeout, Consumer<Boolean> then);
 
   /**
+   * Like {@link #catchUp}, but without a log it asks the other nodes. It then reports true, even if
+   * some of them were silent. Thread-safe.
+   */
+  default void catchUpWithPeers(Duration timeout, Consumer<Boolean> then) {
+    catchUp(timeout, then);
+  }
+
+  /**
    * Looks for a name that lookups have missed. By default it catches up and reports no owner, and
    * the caller reads the table again. Thread-safe.
    */

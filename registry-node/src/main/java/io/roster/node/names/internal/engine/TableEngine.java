@@ -5,10 +5,12 @@ import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.net.membership.Member;
 import io.roster.net.transport.Transport;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The engine without voters: runs the {@link NameTable} with its links and its store. While it is
@@ -34,6 +37,7 @@ public final class TableEngine implements NameEngine {
   private final NameTable table;
   private final NameStore store;
   private final EngineSwitch<NamesInput, NamesEffect> inputs;
+  private final PeerCatchUp peers;
   private final Semaphore scanSlots = new Semaphore(QUEUED_SCANS_MAX);
   private volatile long busyUntilNanos;
 
@@ -48,6 +52,14 @@ public final class TableEngine implements NameEngine {
     this.store = store;
     table = context.table;
     inputs = new EngineSwitch<>(table, context.part, this::perform);
+    peers =
+        new PeerCatchUp(
+            context.transport.self(),
+            context.part,
+            new PeerCatchUp.Ports(
+                this::healthyPeers,
+                table::isCurrent,
+                (to, question) -> context.perform(new NamesEffect.Send(to, question))));
     busyUntilNanos = context.part.nowNanos();
   }
 
@@ -68,10 +80,20 @@ public final class TableEngine implements NameEngine {
   /** Whether a node that has just started may be about to receive many names. */
   private boolean expectsSnapshot(long startNanos) {
     return context.part.nowNanos() - startNanos < FIRST_SNAPSHOT_WAIT.toNanos()
-        && context.membership.members().stream()
-            .filter(it -> it.isUp() && it.metadata().arbiterReady())
-            .map(Member::id)
-            .anyMatch(it -> !it.equals(context.transport.self()) && !table.table().isComplete(it));
+        && peersWithNames().anyMatch(it -> !table.table().isComplete(it));
+  }
+
+  /** A node has no names before it has reached the store. */
+  private Stream<NodeId> peersWithNames() {
+    return context.membership.members().stream()
+        .filter(it -> it.isUp() && it.metadata().arbiterReady())
+        .map(Member::id)
+        .filter(it -> !it.equals(context.transport.self()));
+  }
+
+  private List<NodeId> healthyPeers() {
+    SickNodes sick = SickNodes.of(context.system);
+    return peersWithNames().filter(it -> !sick.isAside(it.name())).toList();
   }
 
   private void queue(NamesInput input) {
@@ -100,6 +122,10 @@ public final class TableEngine implements NameEngine {
           inputs.tellOfPeer(new NamesInput.LinkUp(peer), false, input);
       case NamesInput.MemberDown(var node) ->
           inputs.tellOfPeer(new NamesInput.MemberUp(node), false, input);
+      case NamesInput.Received(NodeId from, NamesMessage.Verified reply) -> {
+        inputs.tell(input);
+        peers.onVerified(from, reply);
+      }
       default -> inputs.tell(input);
     }
   }
@@ -145,6 +171,11 @@ public final class TableEngine implements NameEngine {
   @Override
   public void catchUp(Duration timeout, Consumer<Boolean> then) {
     context.part.execute(() -> then.accept(false));
+  }
+
+  @Override
+  public void catchUpWithPeers(Duration timeout, Consumer<Boolean> then) {
+    context.part.execute(() -> peers.request(timeout, () -> then.accept(true)));
   }
 
   /** The names of a local process. It has none here unless this engine is running. */

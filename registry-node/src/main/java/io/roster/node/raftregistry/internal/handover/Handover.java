@@ -429,6 +429,15 @@ public final class Handover implements NameEngine {
   }
 
   @Override
+  public void catchUpWithPeers(Duration timeout, Consumer<Boolean> then) {
+    if (isInDefaultMode()) {
+      table.catchUpWithPeers(timeout, then);
+    } else {
+      NameEngine.super.catchUpWithPeers(timeout, then);
+    }
+  }
+
+  @Override
   public void find(StoreOperation find, Consumer<StoreAnswer> done) {
     if (isInDefaultMode()) {
       table.find(find, done);

@@ -5,8 +5,8 @@ import static io.roster.node.names.claim.SampleClaims.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.core.machine.Scheduler;
 import io.roster.node.names.InMemoryCluster;
+import io.roster.node.names.ManualScheduler;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.NamesMessage.Verified;
@@ -15,13 +15,11 @@ import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.search.OwnerSearch.Result;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -39,7 +37,7 @@ class OwnerSearchTest {
   private final Map<ProcessName, Claim> table = new HashMap<>();
   private final Queue<Consumer<StoreAnswer>> reads = new ArrayDeque<>();
   private final Queue<Verify> sent = new ArrayDeque<>();
-  private final Clock clock = new Clock();
+  private final ManualScheduler clock = new ManualScheduler();
   private final InMemoryCluster.Node b = cluster.start("b", 1);
   private final OwnerSearch search =
       new OwnerSearch(
@@ -163,40 +161,5 @@ class OwnerSearchTest {
     var reply = new Verified(sent.remove().registrations(), List.of(isValid), false);
     search.onVerified(reply);
     clock.advance(0);
-  }
-
-  private static final class Clock implements Scheduler {
-    private record Task(long due, long number, Runnable action) {}
-
-    private final TreeSet<Task> tasks =
-        new TreeSet<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
-    private long now;
-    private long issued;
-
-    void advance(long millis) {
-      long end = now + millis * 1_000_000;
-      while (!tasks.isEmpty() && tasks.first().due <= end) {
-        now = Math.max(now, tasks.first().due);
-        tasks.removeFirst().action.run();
-      }
-      now = end;
-    }
-
-    @Override
-    public Scheduled after(Duration delay, Runnable action) {
-      var task = new Task(now + delay.toNanos(), issued++, action);
-      tasks.add(task);
-      return () -> tasks.remove(task);
-    }
-
-    @Override
-    public void execute(Runnable action) {
-      after(Duration.ZERO, action);
-    }
-
-    @Override
-    public long nowNanos() {
-      return now;
-    }
   }
 }
