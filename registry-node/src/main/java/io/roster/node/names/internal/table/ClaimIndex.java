@@ -360,7 +360,7 @@ public final class ClaimIndex {
     }
     long epoch = shown.orElseThrow().epoch();
     return winner
-        .filter(it -> it.epoch() >= epoch)
+        .filter(it -> it.epoch() > epoch)
         .filter(it -> Claim.isLock(it.name()) || it.since() == present.since())
         .or(
             () ->

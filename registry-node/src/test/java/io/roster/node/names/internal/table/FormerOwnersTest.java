@@ -200,6 +200,19 @@ class FormerOwnersTest {
     assertThat(table.table().claim(NAME.value())).contains(own.withEpoch(older.epoch() + 1));
   }
 
+  /** The two sides of a split can grant a name in the same millisecond. */
+  @ParameterizedTest
+  @ValueSource(strings = {"orders", Claim.LOCK_PREFIX + "l"})
+  void an_owner_stays_when_a_rival_with_the_same_token_comes_and_ends(String name) {
+    Claim present = claim(new ProcessName(name), C, 1);
+    Claim rival = claim(new ProcessName(name), B, 1);
+    receive(C, new NamesMessage.Delta(0, List.of(hold(present))));
+
+    receive(B, new NamesMessage.Delta(0, List.of(hold(rival), drop(rival))));
+
+    assertThat(shown).containsExactly(owner(present));
+  }
+
   @Test
   void the_winner_of_a_conflict_follows_the_loser_without_a_gap_and_with_a_higher_token() {
     Claim raised = earlier.withEpoch(later.epoch() + 1);
