@@ -19,6 +19,7 @@ import io.roster.testkit.histories.Fact.Settled;
 import io.roster.testkit.histories.Fact.View;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -174,11 +175,25 @@ public final class NameChecker {
     if (place instanceof Node(var node)) {
       shown(place, attempt, line);
       checkRun(node, attempt, settled.lastKey());
-    } else {
+    } else if (attempt.gone.containsKey(place) && !returnsOnSomeNode(attempt)) {
       // The cluster does not wait for the thread of a client's watch when it settles.
       checkReturn(place, attempt, line, -1);
     }
     attempt.gone.remove(place);
+  }
+
+  /** A client can hear of that return much later, so only the node's event is judged. */
+  private boolean returnsOnSomeNode(Attempt attempt) {
+    var places = new HashSet<Place>();
+    for (Fact fact : facts) {
+      if (fact instanceof Heard(Node place, String name, _, Optional<Pid> now)
+          && name.equals(attempt.name)
+          && now.equals(Optional.of(attempt.pid))
+          && !places.add(place)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void shown(Place place, Attempt attempt, int began) {

@@ -73,6 +73,20 @@ class NameCheckerTest {
   }
 
   @Test
+  void a_client_may_hear_late_of_a_return_that_a_node_has_heard_in_time() {
+    var client = new Fact.Client(0, 1);
+    Optional<Pid> first = Optional.of(FIRST.pid());
+    cutOff();
+    hear(B, null, FIRST);
+    end(FIRST);
+
+    journal.add(new Fact.Heard(client, NAME, first, Optional.empty()));
+    journal.add(new Fact.Heard(client, NAME, Optional.empty(), first));
+
+    assertThat(NameChecker.check(journal.facts())).isEmpty();
+  }
+
+  @Test
   void only_a_lookup_that_began_before_an_exit_signal_may_return_its_pid() {
     end(FIRST);
     int began = journal.add(new Fact.ExitSeen(B, FIRST.pid()));
