@@ -24,7 +24,7 @@ class GossipDrillIT {
   @Test
   @Tag("smoke")
   void each_observer_detects_a_kill_exactly_once() throws Exception {
-    check(GossipFault.KILL);
+    check(GossipFault.KILL, Duration.ofSeconds(6)); // the drill waits until all have detected it
   }
 
   @ParameterizedTest
@@ -32,17 +32,18 @@ class GossipDrillIT {
       mode = EnumSource.Mode.EXCLUDE,
       names = {"KILL", "BUSY"})
   void each_affected_observer_detects_the_fault_exactly_once(GossipFault fault) throws Exception {
-    check(fault);
+    // A fault that has ended cannot be detected late, so it lasts as long as the wait for a kill.
+    check(fault, Duration.ofSeconds(fault.causesDeath() ? 30 : 6));
   }
 
   @Test
   @Tag("alone")
   void busy_processors_are_not_detected_as_a_fault() throws Exception {
-    check(GossipFault.BUSY);
+    check(GossipFault.BUSY, Duration.ofSeconds(6));
   }
 
-  private void check(GossipFault fault) throws Exception {
-    var options = new GossipDrillOptions(5, fault, Duration.ofSeconds(6), 1, Duration.ofSeconds(5));
+  private void check(GossipFault fault, Duration hold) throws Exception {
+    var options = new GossipDrillOptions(5, fault, hold, 1, Duration.ofSeconds(5));
 
     var verdict = GossipDrill.run(options, false, logs, System.err::println);
 
