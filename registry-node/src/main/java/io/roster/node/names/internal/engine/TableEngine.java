@@ -6,6 +6,8 @@ import io.roster.core.naming.Registration;
 import io.roster.net.membership.Member;
 import io.roster.net.transport.Transport;
 import io.roster.node.health.internal.SickNodes;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
@@ -16,6 +18,7 @@ import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.internal.table.NameSet;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +49,9 @@ public final class TableEngine implements NameEngine {
 
   /** Their callers no longer wait. There is at most one for each claim of the stopped table. */
   private final Set<NamesInput.Common> lateReleases = new LinkedHashSet<>();
+
+  /** The local claims that other nodes have taken over, as far as the stopped table missed that. */
+  private final Set<RegistrationId> lateTakeovers = new HashSet<>();
 
   public TableEngine(NamesContext context, NameStore store) {
     this.context = context;
@@ -126,8 +132,25 @@ public final class TableEngine implements NameEngine {
         inputs.tell(input);
         peers.onVerified(from, reply);
       }
+      case NamesInput.Received(_, NamesMessage.Delta delta) when !inputs.isRunning() ->
+          delta.changes().forEach(this::noteTakeover);
       default -> inputs.tell(input);
     }
+  }
+
+  private void noteTakeover(NamesMessage.Change change) {
+    if (change instanceof NamesMessage.Change.Hold(Claim next)) {
+      table
+          .table()
+          .claimOf(next.name().value(), context.transport.self())
+          .filter(next::isSuccessorOf)
+          .ifPresent(own -> lateTakeovers.add(own.id()));
+    }
+  }
+
+  /** Whether a successor of this local claim has arrived since the table stopped. */
+  public boolean isTakenOverLate(Claim own) {
+    return lateTakeovers.contains(own.id());
   }
 
   /** Releases count their requests apart from registrations, so their tickets are negated. */

@@ -374,7 +374,11 @@ public final class Handover implements NameEngine {
           table.stop(remains.processes());
           running =
               new NodeImport(
-                  new ImportCommands(context.system.node(), context.replica.table, remains),
+                  new ImportCommands(
+                      context.system.node(),
+                      context.replica.table,
+                      remains,
+                      table::isTakenOverLate),
                   log,
                   peers,
                   this::review);

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.raftregistry.internal.format.RegistryChange.NameSetTo;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
@@ -17,7 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Turns what a node had in the default mode into commands. The table no longer changes. */
-record ImportCommands(NodeId self, ClaimTable table, LeasesSwitch.Remains leases) {
+record ImportCommands(
+    NodeId self, ClaimTable table, LeasesSwitch.Remains leases, Predicate<Claim> isTakenOverLate) {
   /** Keeps a command within its limit, also with the largest metadata. */
   static final int PIECE_NAMES = 32;
 
@@ -28,10 +30,11 @@ record ImportCommands(NodeId self, ClaimTable table, LeasesSwitch.Remains leases
         .filter(it -> !leases.processes().contains(it.owner()));
   }
 
+  /** Includes the owners that have exited since, because other nodes still show them. */
   Iterator<RegistryCommand> claims() {
     Iterator<NameSetTo> names =
         ownClaims()
-            .filter(it -> it.owner().equals(table.owner(it.name().value())))
+            .filter(it -> isWinner(it) && !isTakenOverLate.test(it))
             .map(
                 it ->
                     new NameSetTo(
@@ -46,6 +49,19 @@ record ImportCommands(NodeId self, ClaimTable table, LeasesSwitch.Remains leases
             .iterator();
     return Iterators.transform(
         Iterators.partition(names, PIECE_NAMES), RegistryCommand.ImportNames::new);
+  }
+
+  private boolean isWinner(Claim own) {
+    ClaimRow row = table.row(own.name().value());
+    return row != null && own.owner().equals(row.owner());
+  }
+
+  /** A successor that has already ended is not imported, so it replaces nothing in the log. */
+  Iterator<RegistryCommand> releases() {
+    return ownClaims()
+        .filter(isTakenOverLate)
+        .<RegistryCommand>map(it -> new RegistryCommand.Unregister(it.name(), it.owner()))
+        .iterator();
   }
 
   Iterator<RegistryCommand> leasesOf(Predicate<NodeId> hosts) {

@@ -2,6 +2,7 @@ package io.roster.node.raftregistry.internal.handover;
 
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
 import io.roster.core.time.HybridClock;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.names.internal.NamesEffect;
@@ -117,11 +118,7 @@ final class NodeImport {
         if (stage == HandoverStage.IMPORTS_OWN && !commands.hasNext()) {
           stage = HandoverStage.IMPORTS_ORPHANS;
           // Evaluated only after the wait below.
-          commands =
-              source.leasesOf(
-                  host ->
-                      !host.equals(source.self())
-                          && !peers.hasReached(host, HandoverStage.IMPORTS_ORPHANS));
+          commands = Iterators.concat(source.releases(), source.leasesOf(this::isGone));
         } else if (stage != HandoverStage.IMPORTS_OWN && !peers.allHaveReached(stage)) {
           break;
         } else if (commands.hasNext()) {
@@ -137,6 +134,10 @@ final class NodeImport {
         }
       }
       return stage;
+    }
+
+    private boolean isGone(NodeId host) {
+      return !host.equals(source.self()) && !peers.hasReached(host, HandoverStage.IMPORTS_ORPHANS);
     }
 
     private void sendBatch() {
