@@ -1,9 +1,13 @@
 package io.roster.node.raftregistry.internal.handover;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.claim.Claim;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Turns what a node had in the default mode into commands. The table no longer changes. */
 record ImportCommands(
@@ -30,11 +35,10 @@ record ImportCommands(
         .filter(it -> !leases.processes().contains(it.owner()));
   }
 
-  /** Includes the owners that have exited since, because other nodes still show them. */
   Iterator<RegistryCommand> claims() {
     Iterator<NameSetTo> names =
         ownClaims()
-            .filter(it -> isWinner(it) && !isTakenOverLate.test(it))
+            .filter(this::isForImport)
             .map(
                 it ->
                     new NameSetTo(
@@ -51,9 +55,23 @@ record ImportCommands(
         Iterators.partition(names, PIECE_NAMES), RegistryCommand.ImportNames::new);
   }
 
-  private boolean isWinner(Claim own) {
-    ClaimRow row = table.row(own.name().value());
-    return row != null && own.owner().equals(row.owner());
+  /** A successor counts even if it has exited since, or the claim that it replaced would return. */
+  private boolean isForImport(Claim own) {
+    Pid owner = own.replaces().isPresent() ? rowOf(own).owner() : table.owner(own.name().value());
+    return own.owner().equals(owner) && !isTakenOverLate.test(own);
+  }
+
+  private ClaimRow rowOf(Claim own) {
+    return requireNonNull(table.row(own.name().value()));
+  }
+
+  /** The claim that this one has lost a conflict to, given the log's row after all imports. */
+  Optional<Claim> winnerOver(Claim own, @Nullable ClaimRow logged) {
+    Stream<Claim> rivals =
+        logged == null && isForImport(own)
+            ? rowOf(own).claims().stream() // one of them has kept it out of the log, and then ended
+            : requireNonNullElse(logged, rowOf(own)).winner().stream();
+    return rivals.filter(it -> !it.owner().equals(own.owner()) && !it.isSuccessorOf(own)).findAny();
   }
 
   /** A successor that has already ended is not imported, so it replaces nothing in the log. */

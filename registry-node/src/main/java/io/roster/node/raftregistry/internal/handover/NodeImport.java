@@ -6,7 +6,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.time.HybridClock;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.names.internal.NamesEffect;
-import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
 import io.roster.node.raftregistry.internal.format.RegistryDecision;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,19 +66,13 @@ final class NodeImport {
         .ownClaims()
         .forEach(
             own ->
-                Optional.<ClaimRow>ofNullable(imported.row(own.name()))
-                    .or(() -> Optional.ofNullable(source.table().row(own.name().value())))
-                    .flatMap(ClaimRow::winner)
-                    .filter(
-                        it ->
-                            !it.owner().equals(own.owner())
-                                && !it.replaces().equals(Optional.of(own.id())))
+                source
+                    .winnerOver(own, imported.row(own.name()))
                     .ifPresent(
-                        it ->
-                            losses.addAll(
-                                List.of(
-                                    new NamesEffect.Resolved(own, it),
-                                    new NamesEffect.StopLoser(own, it)))));
+                        it -> {
+                          losses.add(new NamesEffect.Resolved(own, it));
+                          losses.add(new NamesEffect.StopLoser(own, it));
+                        }));
     leases.discard(source.leases(), imported);
     long tenure = Objects.requireNonNull(attempt).tenure;
     side.registry.keepShowingNames();
