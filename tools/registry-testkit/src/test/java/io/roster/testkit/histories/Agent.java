@@ -243,11 +243,14 @@ final class Agent {
 
   /**
    * A blocked process would keep the cluster from moving its clock. The cluster does not wait for
-   * other threads, so this returns only when the call has been made.
+   * other threads, so this returns only when the call has been made, or when the agent is killed. A
+   * killed process cannot park, and would spin on a carrier thread that the call needs.
    */
   private void inBackground(Runnable call) {
     Thread thread = Thread.ofVirtual().start(() -> run.guarded(node, call));
-    while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+    while (thread.isAlive()
+        && thread.getState() != Thread.State.TIMED_WAITING
+        && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(20_000);
     }
   }
