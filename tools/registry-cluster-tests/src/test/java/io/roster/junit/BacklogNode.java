@@ -26,6 +26,10 @@ final class BacklogNode {
   private static final int ITEMS = 2;
   private static final Item ITEM = new Item("x".repeat(100_000));
   private static final Duration TIMEOUT = Duration.ofMinutes(8);
+
+  /** So short that the timers rewrite their rows faster than the store takes them. */
+  private static final Duration PERIOD = Duration.ofMillis(100);
+
   private static final WorkerType<Integer, Message, String> SOURCE =
       WorkerType.perId("source", Counter.class, Counter::new);
   private static final WorkerType<Integer, Message, String> SINK =
@@ -56,8 +60,7 @@ final class BacklogNode {
       switch (message) {
         case Fill(boolean usesTimer, var done) -> {
           if (usesTimer) {
-            worker.scheduleEvery(
-                "tick", Duration.ofSeconds(2), new Tick(ITEM.ballast.repeat(ITEMS)));
+            worker.scheduleEvery("tick", PERIOD, new Tick(ITEM.ballast.repeat(ITEMS)));
           } else {
             send(ITEM);
           }

@@ -63,13 +63,16 @@ public record ActivationPorts(
   public interface RowRoom {
     RowRoom UNLIMITED = new RowRoom() {};
 
-    /**
-     * Counts by how much the rows of a type exceed their stored versions while they are written.
-     */
+    /** Counts the bytes of a type's rows that wait for the store. */
     default void addUnstored(String type, long bytes) {}
 
     /** Counts the sends and timers of running workers. */
     default void addWork(long bytes) {}
+
+    /** Whether sends and timers take so much heap that their workers may soon be passivated. */
+    default boolean isCrowded() {
+      return false;
+    }
 
     /**
      * Whether a worker may take a message. Otherwise {@code wake} runs later, once for equal ones.
@@ -79,6 +82,9 @@ public record ActivationPorts(
     default boolean mayServe(String type, boolean yields, Runnable wake) {
       return true;
     }
+
+    /** Drops the {@code wake} of a worker that has ended, because it keeps the row in memory. */
+    default void forget(String type, Runnable wake) {}
 
     /** Why the sends and timers of a worker must not grow to this size. */
     default Optional<String> refuseWork(long bytes) {

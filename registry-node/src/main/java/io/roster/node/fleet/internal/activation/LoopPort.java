@@ -28,6 +28,9 @@ public interface LoopPort {
   /** Whether the store keeps up with the rows of its type. Otherwise a nudge follows. */
   boolean hasRoom();
 
+  /** Whether the node may soon have to passivate workers because of their sends and timers. */
+  boolean isCrowded();
+
   /** Adds to what the node has counted of the row. */
   void countRow(long workBytes, long unstoredBytes);
 

@@ -148,20 +148,30 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     return workBytes;
   }
 
-  /** Growth counts only during a write, so those who wait for it wait only for the store. */
+  /**
+   * Growth counts only during a write, so those who wait for it wait only for the store. On a
+   * crowded node, a row with sends or timers counts whole, because the write delays its
+   * passivation.
+   */
   void count() {
     int work = 0;
     int unstored = 0;
     if (latest instanceof RowSnapshot row && worker.life() != Life.GONE) {
       work = counted(row.mail.workBytes());
-      unstored =
-          write.isRunning() ? counted(row.size() - (stored == null ? 0L : stored.size())) : 0;
+      if (write.isRunning()) {
+        long exempt = stored == null || (work > 0 && delaysPassivation()) ? 0 : stored.size();
+        unstored = counted(row.size() - exempt);
+      }
     }
     if (work != workBytes || unstored != unstoredBytes) {
       loop.countRow((long) work - workBytes, (long) unstored - unstoredBytes);
       workBytes = work;
       unstoredBytes = unstored;
     }
+  }
+
+  private boolean delaysPassivation() {
+    return write.last().changesRow() && !worker.isDeclared() && loop.isCrowded();
   }
 
   private static int counted(long bytes) {

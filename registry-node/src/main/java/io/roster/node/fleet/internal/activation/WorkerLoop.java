@@ -118,15 +118,21 @@ public final class WorkerLoop<S> implements LoopPort {
   @Override
   public boolean hasRoom() {
     // The rest of a burst yields to later calls, and to workers that have stayed small.
-    boolean yields = awaitsRoom && (handlers.steps() < PROVING_STEPS || activation.workBytes() > 0);
+    boolean yields =
+        activation.workBytes() > 0
+            ? awaitsRoom || isCrowded()
+            : awaitsRoom && handlers.steps() < PROVING_STEPS;
     awaitsRoom = !ports.limits().rows().mayServe(type.alias(), yields, new Nudge(this));
     return !awaitsRoom;
   }
 
-  private record Nudge(LoopPort loop) implements Runnable {
+  private record Nudge(WorkerLoop<?> loop) implements Runnable {
     @Override
     public void run() {
-      loop.nudge();
+      // A task in the mailbox would make the eviction fail. The process looks again after it.
+      if (!loop.hasQueuedEviction) {
+        loop.nudge();
+      }
     }
   }
 
@@ -452,6 +458,11 @@ public final class WorkerLoop<S> implements LoopPort {
   }
 
   @Override
+  public boolean isCrowded() {
+    return ports.limits().rows().isCrowded();
+  }
+
+  @Override
   public void countRow(long workBytes, long unstoredBytes) {
     ports.limits().rows().addWork(workBytes);
     ports.limits().rows().addUnstored(activation.ownership().type(), unstoredBytes);
@@ -499,6 +510,7 @@ public final class WorkerLoop<S> implements LoopPort {
 
   @Override
   public void onLeft(StoredWork work) {
+    ports.limits().rows().forget(type.alias(), new Nudge(this));
     if (row.mailIfAny() != null) {
       ports.carrier().onGone(activation.name(), work);
     }

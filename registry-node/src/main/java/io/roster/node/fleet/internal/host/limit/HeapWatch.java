@@ -86,9 +86,13 @@ public final class HeapWatch {
     }
     long work = STATE_FACTOR * withIds(activations.get()).mapToLong(Activation::workBytes).sum();
     double excess = share * estimate.sum();
-    if (share == estimated && excess > 0 && work > excess) {
+    boolean isMostlyWork = excess > 0 && work > excess;
+    if (isMostlyWork) {
+      // Their timers keep them in recent use, so the choice by age would never reach them.
       passivate(system, () -> activations.get().filter(it -> it.workBytes() > 0), excess / work);
-    } else {
+    }
+    // If the estimate was too low, any worker may be the cause.
+    if (!isMostlyWork || share > estimated) {
       passivate(system, activations, share);
     }
   }

@@ -2,8 +2,6 @@ package io.roster.node.fleet.internal.host.limit;
 
 import io.roster.node.fleet.internal.activation.ActivationPorts.RowRoom;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +20,8 @@ public final class RowLimits implements RowRoom {
   private static final int UNSTORED_DIVISOR = 10;
   private static final int YIELDING_DIVISOR = 32;
 
-  /** {@link HeapWatch} passivates from a third on. */
+  // HeapWatch passivates from a third on, which lies between these two.
+  private static final int CROWDED_DIVISOR = 4;
   private static final int WORK_DIVISOR = 2;
 
   private record Line(String type, boolean yields) {}
@@ -30,10 +29,10 @@ public final class RowLimits implements RowRoom {
   private final LongSupplier workersMax;
   private final AtomicLong work = new AtomicLong();
 
-  // Changed under the lock of this object.
-  private final Map<String, Long> unstored = new HashMap<>();
+  /** Without a lock, because rows that waited for one would be in memory but not yet counted. */
+  private final Map<String, AtomicLong> unstored = new ConcurrentHashMap<>();
 
-  /** Has the lines that are stopped. */
+  /** A set changes only inside the map's atomic methods. */
   private final Map<Line, SequencedSet<Runnable>> waiting = new ConcurrentHashMap<>();
 
   /** {@code workersMax} is the heap for running workers. */
@@ -43,40 +42,66 @@ public final class RowLimits implements RowRoom {
 
   @Override
   public void addUnstored(String type, long bytes) {
-    var woken = new ArrayList<Runnable>();
-    synchronized (this) {
-      long total = unstored.merge(type, bytes, Long::sum);
-      update(new Line(type, false), total * UNSTORED_DIVISOR, woken);
-      update(new Line(type, true), total * YIELDING_DIVISOR, woken);
-    }
-    woken.forEach(Runnable::run);
-  }
-
-  private void update(Line line, long weight, List<Runnable> woken) {
-    if (weight > workersMax.getAsLong()) {
-      waiting.computeIfAbsent(line, _ -> new LinkedHashSet<>());
-    } else if (waiting.containsKey(line)) {
-      woken.addAll(waiting.remove(line));
+    unstored.computeIfAbsent(type, _ -> new AtomicLong()).addAndGet(bytes);
+    if (bytes < 0) {
+      linesOf(type).forEach(this::wakeIfOpen);
     }
   }
 
   @Override
   public boolean mayServe(String type, boolean yields, Runnable wake) {
-    if (waiting.isEmpty()) {
+    var line = new Line(type, yields);
+    if (isOpen(line)) {
       return true;
     }
-    synchronized (this) {
-      SequencedSet<Runnable> others = waiting.get(new Line(type, yields));
-      if (others != null) {
-        others.add(wake);
-      }
-      return others == null;
+    waiting.compute(
+        line,
+        (_, others) -> {
+          SequencedSet<Runnable> wakes = others == null ? new LinkedHashSet<>() : others;
+          wakes.add(wake);
+          return wakes;
+        });
+    wakeIfOpen(line); // the store may have caught up in between
+    return false;
+  }
+
+  @Override
+  public void forget(String type, Runnable wake) {
+    for (Line line : linesOf(type)) {
+      waiting.computeIfPresent(
+          line,
+          (_, wakes) -> {
+            wakes.remove(wake);
+            return wakes;
+          });
+    }
+  }
+
+  private static List<Line> linesOf(String type) {
+    return List.of(new Line(type, false), new Line(type, true));
+  }
+
+  private boolean isOpen(Line line) {
+    AtomicLong bytes = unstored.get(line.type);
+    int divisor = line.yields ? YIELDING_DIVISOR : UNSTORED_DIVISOR;
+    return bytes == null || bytes.get() * divisor <= workersMax.getAsLong();
+  }
+
+  private void wakeIfOpen(Line line) {
+    SequencedSet<Runnable> woken = isOpen(line) ? waiting.remove(line) : null;
+    if (woken != null) {
+      woken.forEach(Runnable::run);
     }
   }
 
   @Override
   public void addWork(long bytes) {
     work.addAndGet(bytes);
+  }
+
+  @Override
+  public boolean isCrowded() {
+    return work.get() > workersMax.getAsLong() / CROWDED_DIVISOR;
   }
 
   @Override
