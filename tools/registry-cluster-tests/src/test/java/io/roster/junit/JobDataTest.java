@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,6 +147,66 @@ class JobDataTest {
       ScriptedJob.settleUntil(
           cluster, () -> cluster.nodes().stream().allMatch(it -> counts(it).unreadable() == 0));
     }
+  }
+
+  @ModeTest
+  void a_job_outlasts_a_crash_of_the_only_node_that_can_read_its_input(Mode mode) {
+    outlastTheOnlyReader(mode, TestCluster::kill, "attempt 2");
+  }
+
+  @ModeTest
+  void a_job_outlasts_a_leave_of_the_only_node_that_can_read_its_input(Mode mode) {
+    outlastTheOnlyReader(mode, JobDataTest::drainAndKill, "attempt 1");
+  }
+
+  private static void drainAndKill(TestCluster cluster, String node) {
+    var _ = cluster.node(node).fleet().drain();
+    cluster.settle();
+    cluster.kill(node);
+  }
+
+  /** With so many jobs, some stay on the first two nodes, which cannot read them. */
+  private void outlastTheOnlyReader(Mode mode, BiConsumer<TestCluster, String> end, String result) {
+    int count = 20;
+    var job = charge(Invoice.class).withRunningMax(count);
+    deploy(charge(ChangedInvoice.class));
+    try (var cluster = mode.start(2, DATABASE, module)) {
+      jobs.words.run(
+          cluster.worker(jobs.owners, "ada"),
+          it -> Collections.nCopies(count, new Invoice(5, 1)).forEach(in -> it.startJob(job, in)));
+      ScriptedJob.settleUntil(
+          cluster,
+          () -> cluster.nodes().stream().mapToInt(it -> counts(it).unreadable()).sum() == count);
+      deploy(endlessCharge().withRunningMax(count));
+      addReader(cluster);
+      ScriptedJob.settleUntil(cluster, () -> runs.get() == count);
+
+      end.accept(cluster, "reader");
+      cluster.advance(Duration.ofSeconds(10));
+      deploy(job);
+      addReader(cluster);
+
+      assertThat(jobs.awaitResults(cluster, "ada", count)).hasSize(count).containsOnly(result);
+    }
+  }
+
+  /** A node looks for the jobs that others cannot read only every ten seconds. */
+  private static void addReader(TestCluster cluster) {
+    cluster.addNode("reader");
+    cluster.advance(Duration.ofSeconds(11));
+  }
+
+  private JobType<Invoice, Message> endlessCharge() {
+    return JobType.of(
+        "charge",
+        Invoice.class,
+        Message.class,
+        (_, _) -> {
+          runs.incrementAndGet();
+          new CountDownLatch(1).await();
+          return jobs.words.add("ended");
+        },
+        (_, reason) -> jobs.words.add(reason));
   }
 
   @Test

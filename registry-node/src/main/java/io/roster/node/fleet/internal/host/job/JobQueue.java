@@ -68,7 +68,12 @@ final class JobQueue {
   /** They wait until the node runs nothing else. No other job is taken meanwhile. */
   private final SequencedSet<String> suspects = new LinkedHashSet<>();
 
-  /** The code of a node never changes, so it tries each of these once. */
+  /**
+   * The code of a node never changes, so it does not try these jobs again, with one exception.
+   * Other nodes find such a job only by its mark in the store. An attempt removes the mark, even if
+   * its node then crashes. So the node on which the job belongs tries again if the mark is gone,
+   * which restores the mark. If all nodes did that, each try could cause further ones.
+   */
   private final Set<String> unreadable = new HashSet<>();
 
   /** How many of those belong here. */
@@ -245,26 +250,43 @@ final class JobQueue {
     // This node may have the code that another one lacks.
     boolean helpsOthers = ring.size() > 1 && now - foreignScanNanos >= RARE_SCAN.toNanos();
     foreignScanNanos = helpsOthers ? now : foreignScanNanos;
-    var ended = new HashSet<>(unreadable);
+    var outdated = new HashSet<>(unreadable);
+    outdated.removeAll(runs.keySet()); // their marks are still to be stored
+    // A full store takes no marks, so each scan would cause another try.
+    boolean restoresMarks = !outdated.isEmpty() && !ports.isFull().getAsBoolean();
     var _ =
         search
             .forEachPage(
                 JobTags.READY,
                 keys -> {
-                  keys.forEach(ended::remove);
+                  keys.stream()
+                      .filter(it -> !restoresMarks || !calls.belongsHere(it))
+                      .forEach(outdated::remove);
                   return offer(keys, true);
                 })
+            .thenCompose(_ -> scanMarked(outdated, helpsOthers))
             .thenRun(
                 () -> {
-                  unreadable.removeAll(ended);
+                  unreadable.removeAll(outdated);
                   ownUnreadable = (int) unreadable.stream().filter(calls::belongsHere).count();
                 })
-            .thenCompose(
-                _ ->
-                    helpsOthers
-                        ? search.forEachPage(JobTags.UNREADABLE, keys -> offer(keys, false))
-                        : CompletableFuture.completedFuture(true))
             .whenComplete((_, _) -> isScanning = false);
+  }
+
+  /**
+   * Reads the keys of the jobs that are marked as unreadable, and removes them from {@code
+   * outdated}. With {@code helpsOthers}, it also queues those that belong on other nodes.
+   */
+  private CompletableFuture<Boolean> scanMarked(Set<String> outdated, boolean helpsOthers) {
+    if (outdated.isEmpty() && !helpsOthers) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return search.forEachPage(
+        JobTags.UNREADABLE,
+        keys -> {
+          keys.forEach(outdated::remove);
+          return offer(helpsOthers ? keys : List.of(), false);
+        });
   }
 
   private CompletableFuture<?> offer(List<String> keys, boolean areOwn) {
