@@ -8,6 +8,7 @@ import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Challenge;
 import io.roster.net.wire.LinkMessage.Dialler;
@@ -229,14 +230,16 @@ final class Attacks {
       var self = new Dialler.Node(new NodeId(new NodeName("intruder"), 1));
       var laneInfo = new LaneInfo(1, 0, 3, Optional.empty());
       var random = ByteString.copyFrom(new SecureRandom().generateSeed(32));
-      var reply = ask(socket, new Hello(1, 2, IntruderCluster.NAME, self, laneInfo, random));
+      var hello = new Hello(1, ClusterFeature.NEWEST, IntruderCluster.NAME, self, laneInfo, random);
+      var reply = ask(socket, hello);
       if (reply instanceof Challenge) {
         reply = ask(socket, new Proof(random));
       }
-      if (reply instanceof Refused(RefusalCode _, String detail)) {
+      if (reply instanceof Refused(RefusalCode code, String detail)
+          && code != RefusalCode.PROTOCOL) {
         return detail;
       }
-      throw new NotRefusedException("expected a refusal, got: " + reply);
+      throw new NotRefusedException("expected a refusal of the credentials, got: " + reply);
     }
   }
 
