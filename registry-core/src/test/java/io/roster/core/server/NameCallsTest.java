@@ -1,6 +1,7 @@
 package io.roster.core.server;
 
 import static io.roster.core.support.LocalNode.DEADLINE;
+import static io.roster.core.support.LocalNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -106,6 +108,41 @@ class NameCallsTest {
     searches.take().complete(Optional.empty());
 
     assertReply(first, 0);
+    assertReply(room.ask(Count::new), 2);
+  }
+
+  /** A virtual thread that spins can keep the sending thread from its carrier. */
+  @Test
+  void an_interrupted_sender_parks_while_another_thread_sends_its_call() throws Exception {
+    var isSending = new CompletableFuture<Void>();
+    var maySend = new CompletableFuture<Void>();
+    Pid owner = counter();
+    nodes.beforeEachSignal(
+        () -> {
+          isSending.complete(null);
+          maySend.join();
+        });
+    var isStillInterrupted =
+        new FutureTask<>(
+            () -> {
+              var _ = room.ask(Count::new);
+              table.register(NAME, owner);
+              var search = searches.take();
+              Thread.ofPlatform().start(() -> search.complete(table.owner));
+              isSending.join();
+              Thread.currentThread().interrupt();
+              room.cast("hello");
+              return Thread.interrupted();
+            });
+    Thread sender = Thread.startVirtualThread(isStillInterrupted);
+    try {
+      isSending.get();
+      eventually("the sender parks", () -> sender.getState() == Thread.State.TIMED_WAITING);
+    } finally {
+      maySend.complete(null);
+    }
+
+    assertThat(isStillInterrupted.get()).isTrue();
     assertReply(room.ask(Count::new), 2);
   }
 

@@ -29,6 +29,7 @@ public final class TwoNodes implements AfterEachCallback {
   private final ProcessSystem b = system("b");
   private volatile boolean connected = true;
   private volatile boolean heldBack;
+  private volatile Runnable beforeSignal = () -> {};
   private final Queue<Runnable> toA = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> toB = new ConcurrentLinkedQueue<>();
 
@@ -55,6 +56,11 @@ public final class TwoNodes implements AfterEachCallback {
     heldBack = true;
   }
 
+  /** Runs {@code action} on the sender's thread before each further signal. */
+  public void beforeEachSignal(Runnable action) {
+    beforeSignal = action;
+  }
+
   /** Delivers the oldest signal queued for A. Returns false if there is none. */
   public boolean deliverToA() {
     return deliver(toA);
@@ -78,6 +84,7 @@ public final class TwoNodes implements AfterEachCallback {
   }
 
   private void carry(ProcessSystem target, Runnable arrival) {
+    beforeSignal.run();
     if (heldBack) {
       (target.equals(a) ? toA : toB).add(arrival);
     } else {

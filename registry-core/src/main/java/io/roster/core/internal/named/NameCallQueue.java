@@ -97,10 +97,16 @@ final class NameCallQueue {
 
   /** Sends all waiting calls to {@code owner}. On return, they are on their way. */
   void flush(Pid owner) {
+    boolean isInterrupted = false;
     while (redirect(owner)) {
       if (!sendReady()) {
+        // An interrupted thread does not park, and so could keep the sender from its carrier.
+        isInterrupted |= Thread.interrupted();
         LockSupport.parkNanos(POLL_NANOS);
       }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
