@@ -80,7 +80,8 @@ final class Findings {
     from.log().ifPresent(it -> findings.addLog(it, quorum.held()));
     from.sickNodes().forEach(text -> findings.add(true, "warn", text));
     store.ifPresent(findings::addOutsiders);
-    quorum.disagreement().ifPresent(text -> findings.add(true, "warn", text));
+    boolean isSaid = from.log().filter(it -> it.change().blames(quorum.disagreeing())).isPresent();
+    quorum.disagreement().ifPresent(text -> findings.add(!isSaid, "warn", text));
     quorum.risk().ifPresent(text -> findings.add(true, "warn", text));
     findings.addWarnings(self, from.notReady());
     store.ifPresent(

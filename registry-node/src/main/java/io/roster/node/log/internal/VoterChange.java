@@ -3,6 +3,7 @@ package io.roster.node.log.internal;
 import io.roster.core.identity.NodeName;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * The way from the voters that count to those that this node's {@code --quorum} names.
@@ -11,6 +12,16 @@ import java.util.Optional;
  * @param obstacle what any change waits for. It is also present if only other nodes wish for one
  */
 public record VoterChange(List<NodeName> list, List<NodeName> wish, Optional<String> obstacle) {
+
+  /** The obstacle that consists of these nodes, which wish for other voters. */
+  public static String dissentOf(List<String> nodes) {
+    return new TreeSet<>(nodes) + ", whose --quorum differs from this node's";
+  }
+
+  /** Whether {@link #describe} blames exactly these nodes for their {@code --quorum}. */
+  public boolean blames(List<String> nodes) {
+    return obstacle.filter(dissentOf(nodes)::equals).isPresent();
+  }
 
   public boolean isWished() {
     return !list.equals(wish);

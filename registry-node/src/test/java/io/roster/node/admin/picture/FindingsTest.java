@@ -9,6 +9,7 @@ import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogStatuses;
+import io.roster.node.log.internal.VoterChange;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Instant;
 import java.util.List;
@@ -212,6 +213,25 @@ class FindingsTest {
 
     assertThat(verdict).returns(level, Verdict::level).returns(headline, Verdict::headline);
     assertThat(verdict.details()).startsWith(log.refusal().orElse("voter b: damaged"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c, ''", "c d, 'the option --quorum differs on c, d; '"})
+  void the_nodes_whose_voters_differ_are_named_once(String disagreeing, String further) {
+    var voters = List.of("a", "b", "c");
+    var quorum = new QuorumHealth(true, true, voters, voters, List.of(disagreeing.split(" ")));
+    var names = voters.stream().map(NodeName::new).toList();
+    var change = new VoterChange(names, names, Optional.of(VoterChange.dissentOf(List.of("c"))));
+    var log = Optional.of(LogStatuses.changing(change));
+    var from = new Findings.Viewpoint("a", "", quorum, log, Map.of(), List.of(), List.of());
+
+    var verdict = Findings.verdict(from, List.of(up("a")), RUNNING, Optional.empty());
+
+    assertThat(verdict.line())
+        .isEqualTo(
+            "the voters stay [a, b, c]; a change waits for [c], whose --quorum differs from this node's; "
+                + further
+                + "1 node is up, 1,200 workers running");
   }
 
   @Test

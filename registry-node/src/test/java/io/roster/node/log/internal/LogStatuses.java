@@ -6,10 +6,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Statuses of a log whose voters are as wished. */
+/** Statuses of a log. */
 public final class LogStatuses {
   private LogStatuses() {}
 
+  /** The first voter leads, and none has a fault. */
+  public static LogStatus changing(VoterChange change) {
+    return new LogStatus(
+        Optional.of(change.list().getFirst()),
+        List.of(),
+        Map.of(),
+        Optional.empty(),
+        false,
+        Optional.empty(),
+        List.of(),
+        change,
+        List.of());
+  }
+
+  /** The voters are as wished. */
   public static LogStatus of(
       Optional<NodeName> leader,
       List<Seat> voters,

@@ -145,7 +145,7 @@ public final class PresentVoters {
     var dissenters = new TreeSet<>(known.dissenters());
     dissenters.addAll(Maps.filterValues(statuses, it -> !it.voters().equals(wish)).keySet());
     if (!dissenters.isEmpty()) {
-      return Optional.of(dissenters + ", whose --quorum differs from this node's");
+      return Optional.of(VoterChange.dissentOf(dissenters.stream().map(NodeName::value).toList()));
     }
     if (list.equals(wish)) {
       return Optional.empty();
