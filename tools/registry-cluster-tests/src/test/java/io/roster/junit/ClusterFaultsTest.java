@@ -185,7 +185,8 @@ class ClusterFaultsTest {
   @Test
   void without_a_merge_function_the_other_state_is_kept() throws Exception {
     var type = WorkerType.perId("plain", Basket.class, _ -> new Basket());
-    try (var cluster = TestCluster.start(2, type)) {
+    try (var log = new NodeLog();
+        var cluster = TestCluster.start(2, type)) {
       add(cluster.worker(type, "ada"), "before");
       cluster.split("b");
       add(cluster.node("a").worker(type, "ada"), "a");
@@ -199,6 +200,8 @@ class ClusterFaultsTest {
       var lost = (Basket.State) kept.read(one.worker(), one.id()).orElseThrow();
       assertThat(List.of(lost.items(), items(cluster.worker(type, "ada"))))
           .containsExactlyInAnyOrder(Set.of("before", "a"), Set.of("before", "b"));
+      ScriptedJob.until(() -> !log.linesWith("roster conflicts").isEmpty());
+      assertThat(log.linesWith("roster conflicts").getFirst()).contains("plain/ada", one.id());
       assertThat(kept.discard(one.worker(), one.id())).isTrue();
       assertThat(kept.list()).isEmpty();
     }

@@ -83,6 +83,14 @@ public record ActivationReports(
         state.name(),
         OwnerNote.ofState(state.id(), state.node(), state.sinceMillis()),
         isMerged ? OwnerEnd.MERGED : OwnerEnd.KEPT);
+    if (!isMerged) {
+      log.warn(
+          LOG,
+          state.type() + " has a kept state",
+          "worker %s: its state %s from node %s is kept, not merged: see 'roster conflicts'"
+              .formatted(state.name(), state.id(), state.node()),
+          null);
+    }
   }
 
   @Override
