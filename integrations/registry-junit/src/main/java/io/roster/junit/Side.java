@@ -10,6 +10,9 @@ final class Side {
   final InMemoryNameStore names = new InMemoryNameStore();
   final LocalPartitions partitions;
 
+  /** The limit of the memory store, which only Roster's own tests lower. */
+  volatile long bytesMax = Long.MAX_VALUE;
+
   Side() {
     this(new LocalPartitions());
   }

@@ -84,7 +84,7 @@ final class StoreAccess implements NameStore, MemoryPartitions {
 
   @Override
   public long bytesMax() {
-    return Long.MAX_VALUE;
+    return side.bytesMax;
   }
 
   @Override

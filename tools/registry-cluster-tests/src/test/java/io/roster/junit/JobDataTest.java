@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static io.roster.junit.RosterCluster.DATABASE;
 import static io.roster.junit.ScriptedJob.counts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +29,19 @@ class JobDataTest {
   record Invoice(long cents, long number) {}
 
   record ChangedInvoice(long cents, long feeCents, long number) {}
+
+  /** Has the form of an invoice, and counts the attempts to read one. */
+  record RefusedInvoice(long cents, long number) {
+    static final AtomicInteger READS = new AtomicInteger();
+
+    RefusedInvoice {
+      READS.incrementAndGet();
+      checkArgument(cents > 5, "too cheap");
+    }
+  }
+
+  /** With so many jobs, some stay on the first two nodes, which cannot read them. */
+  private static final int JOBS = 20;
 
   private final ScriptedJob jobs = new ScriptedJob();
   private final AtomicInteger runs = new AtomicInteger();
@@ -151,12 +165,28 @@ class JobDataTest {
 
   @ModeTest
   void a_job_outlasts_a_crash_of_the_only_node_that_can_read_its_input(Mode mode) {
-    outlastTheOnlyReader(mode, TestCluster::kill, "attempt 2");
+    outlastTheOnlyReader(mode, DATABASE, TestCluster::kill, "attempt 2");
   }
 
   @ModeTest
   void a_job_outlasts_a_leave_of_the_only_node_that_can_read_its_input(Mode mode) {
-    outlastTheOnlyReader(mode, JobDataTest::drainAndKill, "attempt 1");
+    outlastTheOnlyReader(mode, DATABASE, JobDataTest::drainAndKill, "attempt 1");
+  }
+
+  @ModeTest
+  void an_unreadable_job_is_not_retried_in_a_full_store_and_runs_once_there_is_room(Mode mode) {
+    outlastTheOnlyReader(mode, "", JobDataTest::killWhileTheStoreIsFull, "attempt 2");
+  }
+
+  private static void killWhileTheStoreIsFull(TestCluster cluster, String node) {
+    Side store = cluster.find(node).stores.side;
+    store.bytesMax = 1;
+    cluster.advance(Duration.ofSeconds(5));
+    RefusedInvoice.READS.set(0);
+    cluster.kill(node);
+    cluster.advance(Duration.ofSeconds(30));
+    assertThat(RefusedInvoice.READS).as("tries by two nodes").hasValueBetween(1, 2 * JOBS);
+    store.bytesMax = Long.MAX_VALUE;
   }
 
   private static void drainAndKill(TestCluster cluster, String node) {
@@ -165,28 +195,27 @@ class JobDataTest {
     cluster.kill(node);
   }
 
-  /** With so many jobs, some stay on the first two nodes, which cannot read them. */
-  private void outlastTheOnlyReader(Mode mode, BiConsumer<TestCluster, String> end, String result) {
-    int count = 20;
-    var job = charge(Invoice.class).withRunningMax(count);
-    deploy(charge(ChangedInvoice.class));
-    try (var cluster = mode.start(2, DATABASE, module)) {
+  private void outlastTheOnlyReader(
+      Mode mode, String store, BiConsumer<TestCluster, String> end, String result) {
+    var job = charge(Invoice.class).withRunningMax(JOBS);
+    deploy(charge(RefusedInvoice.class));
+    try (var cluster = mode.start(2, store, module)) {
       jobs.words.run(
           cluster.worker(jobs.owners, "ada"),
-          it -> Collections.nCopies(count, new Invoice(5, 1)).forEach(in -> it.startJob(job, in)));
+          it -> Collections.nCopies(JOBS, new Invoice(5, 1)).forEach(in -> it.startJob(job, in)));
       ScriptedJob.settleUntil(
           cluster,
-          () -> cluster.nodes().stream().mapToInt(it -> counts(it).unreadable()).sum() == count);
-      deploy(endlessCharge().withRunningMax(count));
+          () -> cluster.nodes().stream().mapToInt(it -> counts(it).unreadable()).sum() == JOBS);
+      deploy(endlessCharge().withRunningMax(JOBS));
       addReader(cluster);
-      ScriptedJob.settleUntil(cluster, () -> runs.get() == count);
+      ScriptedJob.settleUntil(cluster, () -> runs.get() == JOBS);
 
       end.accept(cluster, "reader");
       cluster.advance(Duration.ofSeconds(10));
       deploy(job);
       addReader(cluster);
 
-      assertThat(jobs.awaitResults(cluster, "ada", count)).hasSize(count).containsOnly(result);
+      assertThat(jobs.awaitResults(cluster, "ada", JOBS)).hasSize(JOBS).containsOnly(result);
     }
   }
 
