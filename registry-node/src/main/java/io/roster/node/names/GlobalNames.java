@@ -9,6 +9,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.named.NameCalls;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;
@@ -78,6 +79,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   private final NamesPart part;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final LogLimit lockWarnings = LogLimit.everySeconds(10);
   private final StartGate gate;
   private final CallOrder order;
   private final NameCalls calls;
@@ -530,6 +532,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     Objects.requireNonNull(pid, "pid");
     var checked = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
     MetadataLimit.checkKeys(metadata);
+    if (mode instanceof Mode.Replace || mode instanceof Mode.Transfer) {
+      warnIfLock(name);
+    }
     Supplier<CompletableFuture<Registration>> call =
         () -> gate.submit(() -> part.requests.register(name, pid, checked, mode));
     if (!order.isBusy(name)) {
@@ -546,7 +551,18 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   private Supplier<CompletableFuture<Boolean>> release(ProcessName name, Pid pid) {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(pid, "pid");
+    warnIfLock(name);
     return () -> gate.follow(() -> part.requests.unregister(name, pid));
+  }
+
+  /** The call is not refused, because a program that fences its writes may break locks that way. */
+  private void warnIfLock(ProcessName name) {
+    if (Claim.isLock(name) && lockWarnings.allows()) {
+      LOG.warn(
+          "name {} is reserved for a lock. If this call takes it from the lock's holder, the holder"
+              + " may not notice, and only its fencing token protects your data",
+          name);
+    }
   }
 
   /** Makes a blocking call after the caller's earlier ones, so that it has its whole timeout. */
