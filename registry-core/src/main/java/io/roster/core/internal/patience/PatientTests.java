@@ -15,7 +15,8 @@ public final class PatientTests {
 
   /**
    * The preset {@code loopback} suspects a silent node for at least 10 s. A closed port is still
-   * detected at once. A test of failure detection chooses the preset {@code lan}.
+   * detected at once. A test of failure detection chooses the preset {@code lan}, which is patient
+   * only in the gossip drill's kill.
    */
   public static Optional<Integer> suspicionMultiplier() {
     return IS_ON ? Optional.of(50) : Optional.empty();

@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.gossip;
 
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.cluster.JvmLaunch;
@@ -90,6 +91,10 @@ public final class GossipDrill {
     arguments.addAll(hosts.addresses());
     var launch =
         JvmLaunch.of("n" + number, GossipNodeMain.class.getName(), arguments).withSmallJvm(64);
+    // A kill is detected by its closed port, so its test need not take a starved node for dead.
+    if (options.fault() == GossipFault.KILL) {
+      launch = launch.withJvmOptions(List.of(PatientTests.jvmOption()));
+    }
     return hosts.start(
         number, launch, line -> AgentLine.parse(line).ifPresent(it -> sightings.add(number, it)));
   }

@@ -2,6 +2,7 @@ package io.roster.testkit.drill.gossip;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.internal.crypto.Keyring;
@@ -46,7 +47,10 @@ public final class GossipNodeMain {
     var id = new NodeId(new NodeName(args[0]), System.currentTimeMillis());
     var settings =
         GossipSettings.of(id, CLUSTER, Keyring.fromPassphrase(secret, CLUSTER), bind)
-            .withOptions(GossipOptions.lan())
+            .withOptions(
+                PatientTests.suspicionMultiplier()
+                    .map(GossipOptions.lan()::withSuspicionMultiplier)
+                    .orElseGet(GossipOptions::lan))
             .withSeeds(() -> seeds);
     try (var membership = GossipMembership.start(settings)) {
       membership.subscribe(GossipNodeMain::onEvent);
