@@ -191,7 +191,13 @@ final class ReleasedLogWriter {
         (voter, whole) -> {
           byte[] synced = requireNonNull(before.get(voter));
           int end = Bytes.indexOf(whole, TORN.getBytes(UTF_8)) + 700;
-          return Bytes.concat(synced, Arrays.copyOfRange(whole, synced.length, end));
+          int start = synced.length;
+          while (synced[start - 1] == 0) { // the padding
+            start--;
+          }
+          byte[] torn = Arrays.copyOf(synced, Math.max(synced.length, end));
+          System.arraycopy(whole, start, torn, start, end - start);
+          return torn;
         });
     return after;
   }

@@ -19,6 +19,10 @@ record Build(String label, Path root) {
     return new Build("new", Path.of("../..").toAbsolutePath().normalize());
   }
 
+  static Build lastRelease() {
+    return release(releasedCommits().size()).orElseThrow();
+  }
+
   /** Those to compare with, oldest first: all, or only the last. */
   static List<Build> releases() {
     return releasesFrom(1);
