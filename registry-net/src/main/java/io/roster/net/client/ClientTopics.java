@@ -125,16 +125,12 @@ final class ClientTopics {
   }
 
   private void update(String topic) {
-    boolean isWanted = topics.contains(topic);
     var unused =
         request(topic)
             .thenAccept(
                 result -> {
                   if (result instanceof Result.Failure(CallFailure.Overloaded overloaded)) {
                     connection.after(RETRY_DELAY, () -> update(topic));
-                  } else if (isWanted && result instanceof Result.Owner) {
-                    listeners.warn(
-                        topic, "no publications arrive while " + RosterClient.OLD_NODE, null);
                   }
                 });
   }
@@ -147,7 +143,7 @@ final class ClientTopics {
   /** Called with the lock, only for the current connection. */
   void onPublished(Result.Published publication) {
     long serial = publication.serial();
-    if (serial == 0 || serial > highestBefore.getOrDefault(publication.origin(), 0L)) {
+    if (serial > highestBefore.getOrDefault(publication.origin(), 0L)) {
       highest.merge(publication.origin(), serial, Math::max);
       listeners.publish(publication);
     }

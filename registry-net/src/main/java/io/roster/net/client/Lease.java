@@ -23,7 +23,6 @@ import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.ReleasedPeers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -458,7 +457,8 @@ public final class Lease implements AutoCloseable {
             wait,
             left -> {
               boolean keepsPlace = left.compareTo(SINGLE_WAIT_MAX) > 0;
-              long millis = ReleasedPeers.waitMillis(left, keepsPlace);
+              long most = Acquire.KEEPS_PLACE_MILLIS;
+              long millis = keepsPlace ? most : Math.clamp(left.toMillis(), 0, most - 1);
               return new Acquire(
                   id, name, isLock, metadata.get(), millis, generation.get(), keepsPlace, false);
             });

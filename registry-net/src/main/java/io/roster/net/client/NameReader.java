@@ -7,7 +7,6 @@ import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.AfterSnapshot;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,9 +36,6 @@ final class NameReader implements AutoCloseable {
   private final AtomicReference<@Nullable WatchInbox> inbox = new AtomicReference<>();
 
   private final AfterSnapshot then;
-
-  /** Whether the node is of an older version, which has a poll for each watch. */
-  private boolean pollsAlone;
 
   NameReader(RegistryCalls calls, String prefix, AfterSnapshot then) {
     this.calls = calls;
@@ -78,11 +74,10 @@ final class NameReader implements AutoCloseable {
     return all;
   }
 
-  /** The snapshot that this reader has just read. */
+  /** The snapshot that this reader has just read, in the node's order, which is by name. */
   List<NameEntry> entries() {
     var entries = new ArrayList<NameEntry>(own.size());
     own.values().forEach(entry -> entries.add(entryOf(Objects.requireNonNull(entry))));
-    entries.sort(Comparator.comparing(NameEntry::name)); // an older node sends them in any order
     return Collections.unmodifiableList(entries);
   }
 
@@ -118,10 +113,6 @@ final class NameReader implements AutoCloseable {
     if (inbox.get() == null) {
       unwatch(id); // the close may have reached the node before the first poll
     }
-    pollsAlone = session == 0;
-    if (pollsAlone) {
-      return;
-    }
     if (then == AfterSnapshot.FOLLOW) {
       calls.polls.follow(id, session);
     } else {
@@ -134,13 +125,10 @@ final class NameReader implements AutoCloseable {
    * false if it needs a snapshot of its own.
    */
   boolean continueFrom(NameReader other) {
-    Optional<WatchInbox> copy =
-        Optional.ofNullable(other.pollsAlone ? null : other.inbox.get())
-            .flatMap(calls.polls::share);
+    Optional<WatchInbox> copy = Optional.ofNullable(other.inbox.get()).flatMap(calls.polls::share);
     if (copy.isPresent()) {
       close();
       inbox.set(copy.get());
-      pollsAlone = false;
       shared = other.shareSnapshot();
       own = new HashMap<>();
       hasRead = true;
@@ -162,16 +150,11 @@ final class NameReader implements AutoCloseable {
     if (open == null) {
       return false;
     }
-    Optional<Changes> part = pollsAlone ? poll(open.watch) : open.take();
+    Optional<Changes> part = open.take();
     if (part.isPresent()) {
       apply(part.get(), onRegistered, onUnregistered);
     }
     return part.isPresent();
-  }
-
-  private Optional<Changes> poll(long watch) {
-    var request = new RegistryRequest.Poll(watch, prefix, false, AfterSnapshot.POLL);
-    return calls.call(request) instanceof Changes part ? Optional.of(part) : Optional.empty();
   }
 
   private void apply(

@@ -85,8 +85,6 @@ import java.util.function.Supplier;
  */
 public final class RosterClient implements Workers, ClusterRegistry, AutoCloseable {
 
-  static final String OLD_NODE = "the client is connected to a node of an older version";
-
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(30);
 
@@ -268,8 +266,6 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   /** Explains the response to a search or a subscription that has failed. */
   static String problem(Result result) {
     return switch (result) {
-      case Result.Owner owner ->
-          OLD_NODE + ", which does not support this; upgrade all nodes first";
       case Result.Failure(CallFailure.NotSent(String detail)) -> detail;
       case Result.Failure(CallFailure.Unknown(String detail)) -> detail;
       case Result.Failure(CallFailure failure) -> failure.toString();
@@ -377,7 +373,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
    * before this call, and is empty if the name is not registered. Fails with {@code NotSent} if no
    * node can give such a reply in time.
    *
-   * @throws IllegalStateException if the cluster has no voters, or the node is of an older release
+   * @throws IllegalStateException if the cluster has no voters
    */
   public CallResult<Optional<NameEntry>> lookupConsistent(String name, Duration timeout) {
     return registry.lookupConsistent(name, timeout);

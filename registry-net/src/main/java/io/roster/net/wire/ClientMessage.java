@@ -74,7 +74,7 @@ public sealed interface ClientMessage {
     /** The connection has got the publications of each node up to its serial. */
     record Synced(Map<NodeId, Long> published) implements Result {}
 
-    /** {@code serial} counts the publications of {@code origin}; zero if that is an older node. */
+    /** {@code serial} counts the publications of {@code origin}, from 1. */
     record Published(String topic, String type, ByteString value, NodeId origin, long serial)
         implements Result {}
 

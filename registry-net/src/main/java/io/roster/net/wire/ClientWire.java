@@ -44,8 +44,8 @@ public final class ClientWire {
 
   private static final int PORT_MAX = 65_535;
 
-  /** What a node looks up if it does not know the extension of a request. */
-  private static final String FALLBACK_NAME = "roster.extension";
+  /** A request with an extension needs a kind too. The node ignores this name. */
+  private static final String IGNORED_NAME = "roster.extension";
 
   private ClientWire() {}
 
@@ -61,12 +61,12 @@ public final class ClientWire {
       case Operation.Whereis(var name) -> proto.setWhereis(name.value());
       case Operation.Cancel() -> proto.setCancel(Cancel.getDefaultInstance());
       case Operation.Listen(var topic, boolean isOn) when isOn ->
-          proto.setWhereis(FALLBACK_NAME).setSubscribe(topic.value());
+          proto.setWhereis(IGNORED_NAME).setSubscribe(topic.value());
       case Operation.Listen(var topic, var isOn) ->
-          proto.setWhereis(FALLBACK_NAME).setUnsubscribe(topic.value());
-      case Operation.Sync() -> proto.setWhereis(FALLBACK_NAME).setSync(Sync.getDefaultInstance());
-      case Operation.Find find -> proto.setWhereis(FALLBACK_NAME).setFind(encode(find));
-      case Operation.Registry(var bytes) -> proto.setWhereis(FALLBACK_NAME).setRegistry(bytes);
+          proto.setWhereis(IGNORED_NAME).setUnsubscribe(topic.value());
+      case Operation.Sync() -> proto.setWhereis(IGNORED_NAME).setSync(Sync.getDefaultInstance());
+      case Operation.Find find -> proto.setWhereis(IGNORED_NAME).setFind(encode(find));
+      case Operation.Registry(var bytes) -> proto.setWhereis(IGNORED_NAME).setRegistry(bytes);
     }
     return proto.build().toByteString();
   }

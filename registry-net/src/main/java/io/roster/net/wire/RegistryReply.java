@@ -18,7 +18,7 @@ public sealed interface RegistryReply {
    * The request has succeeded.
    *
    * @param keptToken zero, unless a renewal reports that the voters have lost all grants with
-   *     higher tokens. Older clients ignore it
+   *     higher tokens
    */
   record Done(long keptToken) implements RegistryReply {
     public Done() {
@@ -52,7 +52,7 @@ public sealed interface RegistryReply {
    * The current state of some names of a watch.
    *
    * @param isSynced false until the last part of the snapshot
-   * @param session identifies the connection in a reply to {@code Poll}; zero from an older node
+   * @param session identifies the connection in a reply to {@code Poll}; otherwise zero
    */
   record Changes(List<Entry> registered, List<String> unregistered, boolean isSynced, long session)
       implements RegistryReply {

@@ -16,7 +16,7 @@ public sealed interface RegistryRequest {
   /**
    * Starts a lease. Replies {@code Opened}.
    *
-   * @param label tells operators who holds the lease, or is empty. An older node ignores it
+   * @param label tells operators who holds the lease, or is empty
    */
   record Open(long ttlMillis, String label) implements RegistryRequest {
     public static final int LABEL_CHARS_MAX = 128;
@@ -46,18 +46,19 @@ public sealed interface RegistryRequest {
   record Group(String name) implements RegistryRequest {}
 
   /**
-   * A lookup that sees every confirmed change. Replies {@code Found}. An older node, or one without
-   * voters, replies INVALID.
+   * A lookup that sees every confirmed change. Replies {@code Found}. A node without voters replies
+   * INVALID.
    */
   record FindCurrent(String name) implements RegistryRequest {}
 
-  /** Reads the next {@code Changes} of a watch, which has this number on its connection. */
+  /** Reads the next part of the snapshot of a watch, which has this number on its connection. */
   record Poll(long watch, String prefix, boolean isFirst, AfterSnapshot then)
       implements RegistryRequest {}
 
-  /** How a watch continues after its snapshot. A node that gives no session knows only POLL. */
+  /** How a watch continues after its snapshot. */
   enum AfterSnapshot {
-    POLL,
+    /** Invalid. It keeps the numbers of the other constants on the wire. */
+    RESERVED,
     END,
     /** Its changes go to {@link PollAll}. */
     FOLLOW
@@ -80,7 +81,7 @@ public sealed interface RegistryRequest {
     public static final Duration HOLD = Duration.ofMillis(25);
   }
 
-  /** A {@link Renew} for each lease. Replies {@code Renewed}; an older node replies INVALID. */
+  /** A {@link Renew} for each lease. Replies {@code Renewed}. */
   record RenewAll(List<String> leases) implements RegistryRequest {
     public static final int LEASES_MAX = 512;
 
@@ -95,7 +96,7 @@ public sealed interface RegistryRequest {
 
   /**
    * Asks the receiver itself about lone grants. Replies {@code Done} if it and another node have
-   * them all, or else {@code Lacks} or {@code Pending}. An older node replies INVALID.
+   * them all, or else {@code Lacks} or {@code Pending}.
    */
   record Audit(String lease, List<Held> names) implements OfLease {
     public static final int NAMES_MAX = 256;
@@ -144,9 +145,11 @@ public sealed interface RegistryRequest {
       boolean keepsPlace,
       boolean isOutOfTurn)
       implements Change {
+    /** This wait implies {@code keepsPlace}, which an HTTP request has no other way to set. */
+    public static final long KEEPS_PLACE_MILLIS = 10_000;
+
     public Acquire {
-      keepsPlace |= waitMillis == ReleasedPeers.KEEPS_PLACE_MILLIS;
-      isOutOfTurn |= waitMillis == ReleasedPeers.OUT_OF_TURN_MILLIS;
+      keepsPlace |= waitMillis == KEEPS_PLACE_MILLIS;
     }
 
     public Acquire(
@@ -160,8 +163,7 @@ public sealed interface RegistryRequest {
     }
 
     public Acquire outOfTurn() {
-      return new Acquire(
-          lease, name, isLock, metadata, ReleasedPeers.OUT_OF_TURN_MILLIS, generation, false, true);
+      return new Acquire(lease, name, isLock, metadata, 0, generation, false, true);
     }
   }
 

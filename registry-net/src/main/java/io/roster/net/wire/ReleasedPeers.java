@@ -5,7 +5,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.proto.names.NamesFrame;
 import io.roster.proto.names.UnregisterAnswer;
-import java.time.Duration;
 
 /**
  * The adapter for released nodes and clients, which lack some fields and messages. They use special
@@ -20,12 +19,6 @@ public final class ReleasedPeers {
 
   /** Replaces a find by a wake of a type that cannot exist, which creates no worker. */
   public static final String FIND_TYPE = "/";
-
-  /** The wait that means {@code Acquire.isOutOfTurn}. */
-  static final long OUT_OF_TURN_MILLIS = -1;
-
-  /** The wait that means {@code Acquire.keepsPlace}, also over HTTP. */
-  static final long KEEPS_PLACE_MILLIS = 10_000;
 
   private static final NamesFrame SCOPE = NamesFrame.newBuilder().setScope("default").build();
   private static final ByteString QUORUM_PREFIX =
@@ -52,10 +45,5 @@ public final class ReleasedPeers {
   /** A node's row in a database has no column for the hash of its voters, but lists nodes. */
   public static NodeId votersAsNode(int hash) {
     return new NodeId(new NodeName("voters"), 1 + Integer.toUnsignedLong(hash));
-  }
-
-  /** The wait of a request, from which a released node reads the same {@code keepsPlace}. */
-  public static long waitMillis(Duration left, boolean keepsPlace) {
-    return keepsPlace ? KEEPS_PLACE_MILLIS : Math.clamp(left.toMillis(), 0, KEEPS_PLACE_MILLIS - 1);
   }
 }

@@ -324,9 +324,8 @@ class ClientConnectionTest {
       respond(0, 0, published("x", 3));
       respond(1, 0, published("x", 3));
       respond(1, 0, published("y", 1));
-      respond(1, 0, published("older", 0));
 
-      assertThat(serials).containsExactly(2L, 1L, 3L, 1L, 0L);
+      assertThat(serials).containsExactly(2L, 1L, 3L, 1L);
     }
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Stopwatch;
+import io.roster.core.server.CallFailure;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
@@ -30,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -140,9 +140,9 @@ class LeaseTest extends ScriptedNodeCase {
   }
 
   @Test
-  void an_older_node_that_refuses_audits_ends_no_lease() {
+  void an_audit_that_fails_ends_no_lease() {
     Lease lease = openWithLackingGrant();
-    replies.put(Audit.class, completedFuture(reply(new Failed(Problem.INVALID, "unknown"))));
+    replies.put(Audit.class, completedFuture(reply(new Failed(Problem.FULL, "no room"))));
 
     advance(60);
 
@@ -306,15 +306,34 @@ class LeaseTest extends ScriptedNodeCase {
   }
 
   @Test
-  void an_older_node_gets_single_renewals_without_a_delay() {
+  void renewals_that_do_not_fit_into_one_frame_are_sent_singly_without_a_delay() {
     var leases = List.of(open(), open());
-    replies.put(RenewAll.class, completedFuture(reply(new Failed(Problem.INVALID, "unknown"))));
+    var tooLarge = new CallFailure.TooLarge(2_000, 1_024);
+    replies.put(RenewAll.class, completedFuture(new Result.Failure(tooLarge)));
 
     advance(40);
 
     assertThat(leases).allMatch(Lease::isAlive);
     assertThat(count(Renew.class)).isEqualTo(82);
-    assertThat(count(RenewAll.class)).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60000, 10000, true", "10000, 9999, false", "500, 500, false", "0, 0, false"})
+  void only_a_wait_that_takes_several_requests_keeps_its_place(
+      long waitMillis, long sentMillis, boolean keepsPlace) {
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
+
+    var _ = open().lock("x", Duration.ofMillis(waitMillis));
+
+    assertThat(sent.getLast())
+        .isEqualTo(new Acquire("id", "x", true, Map.of(), sentMillis, 0, keepsPlace, false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10000, true", "9999, false", "10001, false"})
+  void a_wait_of_ten_seconds_keeps_its_place_without_the_flag(long millis, boolean keepsPlace) {
+    assertThat(new Acquire("id", "x", true, Map.of(), millis, 0).keepsPlace())
+        .isEqualTo(keepsPlace);
   }
 
   @Test
@@ -500,25 +519,6 @@ class LeaseTest extends ScriptedNodeCase {
   }
 
   @Test
-  void an_old_node_causes_a_clear_error() {
-    var old =
-        new RegistryCalls(
-            (_, _) -> completedFuture(new Result.Owner(Optional.empty())),
-            Optional::empty,
-            () -> this::moveOn,
-            () -> nowNanos,
-            this::after,
-            () -> false);
-
-    assertThatIllegalStateException()
-        .isThrownBy(() -> new Lease(old, () -> 0, Duration.ofSeconds(10), ""))
-        .withMessageContaining("older version");
-    assertThatIllegalStateException()
-        .isThrownBy(new NameReader(old, "", RegistryRequest.AfterSnapshot.END)::snapshot)
-        .withMessageContaining("older version");
-  }
-
-  @Test
   void closing_a_lease_on_the_io_thread_does_not_wait() {
     isOnIoThread = true;
     replies.put(Revoke.class, new CompletableFuture<>());
@@ -587,13 +587,13 @@ class LeaseTest extends ScriptedNodeCase {
     replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
     try (var announcement = registry().announce("x", Map.of())) {
       assertThat(announcement.awaitRegistered(WAIT)).isTrue();
-      replies.put(Acquire.class, completedFuture(reply(new Failed(Problem.INVALID, "too old"))));
+      replies.put(Acquire.class, completedFuture(reply(new Failed(Problem.INVALID, "no room"))));
 
       announcement.update(Map.of("load", "1"));
 
       assertThatIllegalStateException()
           .isThrownBy(() -> announcement.awaitRegistered(WAIT))
-          .withMessageContaining("too old");
+          .withMessageContaining("no room");
       assertThat(announcement.isRegistered()).isTrue();
     }
   }

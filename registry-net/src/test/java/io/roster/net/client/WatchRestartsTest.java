@@ -52,7 +52,7 @@ class WatchRestartsTest {
 
   @Test
   void watches_that_wait_together_share_a_snapshot_and_outlast_each_other() throws Exception {
-    List<NameReader> readers = restart(7, "a/", "b/", "a/", "a/");
+    List<NameReader> readers = restart("a/", "b/", "a/", "a/");
     assertThat(opened).hasSize(TURNS + 2);
 
     readers.get(0).close();
@@ -72,7 +72,7 @@ class WatchRestartsTest {
 
   @Test
   void watches_that_share_a_snapshot_each_report_a_change_once() throws Exception {
-    List<NameReader> readers = restart(7, "a/", "a/");
+    List<NameReader> readers = restart("a/", "a/");
     var there =
         new Changes(List.of(new RegistryReply.Entry("a/name", OWNER, Map.of())), List.of(), true);
     var gone = new Changes(List.of(), List.of("a/name"), true);
@@ -104,13 +104,6 @@ class WatchRestartsTest {
   }
 
   @Test
-  void each_watch_reads_its_own_snapshot_from_an_older_node() throws Exception {
-    var _ = restart(0, "a/", "a/", "a/");
-
-    assertThat(opened).hasSize(TURNS + 3);
-  }
-
-  @Test
   void a_close_that_overtakes_the_request_for_a_snapshot_leaves_no_watch_on_the_node() {
     NameReader reader = reader("a/");
     beforeOpen = reader::close;
@@ -122,14 +115,14 @@ class WatchRestartsTest {
   }
 
   /** Restarts watches while all turns are taken, and checks their snapshots. */
-  private List<NameReader> restart(long number, String... prefixes) throws Exception {
+  private List<NameReader> restart(String... prefixes) throws Exception {
     for (int i = 0; i < TURNS; i++) {
       var _ = startWaiting(reader("busy" + i));
     }
     await().atMost(Duration.ofMinutes(1)).until(() -> opened.size() == TURNS);
     List<NameReader> readers = Arrays.stream(prefixes).map(this::reader).toList();
     var snapshots = readers.stream().map(this::startWaiting).toList();
-    session.complete(number);
+    session.complete(7L);
     for (int i = 0; i < prefixes.length; i++) {
       assertThat(snapshots.get(i).get()).map(NameEntry::name).containsExactly(prefixes[i] + "name");
     }

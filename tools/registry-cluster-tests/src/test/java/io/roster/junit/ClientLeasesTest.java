@@ -522,8 +522,13 @@ class ClientLeasesTest {
   }
 
   @ModeTest
-  void a_connection_has_a_limit_of_watches_and_loses_those_that_it_does_not_poll()
+  void a_connection_has_a_limit_of_snapshots_and_loses_those_that_it_does_not_poll()
       throws Exception {
+    String lease = open("a");
+    for (int i = 0; i < 50; i++) {
+      var large = new Acquire(lease, "n" + i, false, Map.of("k", "v".repeat(1_000)), 0, 0);
+      assertThat(ask("a", large)).isInstanceOf(Granted.class);
+    }
     var session =
         new ClientRegistrySession(
             on("a"), List.of(), cluster.node("a").system().timers(), "", () -> false);
@@ -562,7 +567,7 @@ class ClientLeasesTest {
     var reply = new CompletableFuture<ByteString>();
     session.serve(
         RegistryWire.REQUESTS.encode(
-            new RegistryRequest.Poll(watch, "", isFirst, RegistryRequest.AfterSnapshot.POLL)),
+            new RegistryRequest.Poll(watch, "", isFirst, RegistryRequest.AfterSnapshot.FOLLOW)),
         reply::complete);
     return RegistryWire.REPLIES.decode(reply.get());
   }

@@ -19,7 +19,6 @@ import io.roster.net.wire.ClientMessage.Request;
 import io.roster.net.wire.ClientMessage.Response;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.ClientWire;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
 import java.util.Map;
@@ -76,9 +75,7 @@ final class ClientConversation {
     this.registry = node.registry.apply(session);
     this.memory = node.listeners.budget();
     this.feed = new ClientFeed(session, node.listeners);
-    this.offers =
-        new ClientOffers(
-            ClusterFeature.CLIENT_REBALANCING.isIn(session.protocol()), node.part.nowNanos());
+    this.offers = new ClientOffers(node.part.nowNanos());
     this.order = new SendOrder<>(node.part);
   }
 

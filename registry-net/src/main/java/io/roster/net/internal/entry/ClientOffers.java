@@ -13,21 +13,19 @@ final class ClientOffers {
   /** A client that has moved keeps its old connection until a wait for a lock has its reply. */
   private static final long LINGER_NANOS = Duration.ofSeconds(12).toNanos();
 
-  private final boolean readsOffers;
   private long dueNanos;
   private long goneUntilNanos;
 
   /** Zero before the first offer. */
   private long pauseNanos;
 
-  ClientOffers(boolean readsOffers, long nowNanos) {
-    this.readsOffers = readsOffers;
+  ClientOffers(long nowNanos) {
     dueNanos = nowNanos;
     goneUntilNanos = nowNanos;
   }
 
   boolean isDue(long nowNanos) {
-    return readsOffers && nowNanos - dueNanos >= 0;
+    return nowNanos - dueNanos >= 0;
   }
 
   long dueNanos() {

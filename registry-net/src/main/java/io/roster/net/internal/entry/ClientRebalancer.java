@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * way that it could lose or overtake. Confined to the part {@code clients}.
  *
  * <p>Both need an {@linkplain EchoRounds echo} of every peer, so no client moves while a node is
- * silent or too old.
+ * silent.
  */
 public final class ClientRebalancer {
   /** Longer than a usual move, so that the next counts include the last moves. */

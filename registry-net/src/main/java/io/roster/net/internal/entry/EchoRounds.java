@@ -8,7 +8,6 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.time.Timers;
 import io.roster.net.transport.internal.netty.NettyTransport;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.EchoMessage;
 import io.roster.net.wire.EchoMessage.Echo;
 import io.roster.net.wire.EchoMessage.Probe;
@@ -59,12 +58,12 @@ final class EchoRounds {
   }
 
   /**
-   * Completes on the part with an echo of each peer and of this node. Empty if a peer is too old or
-   * does not reply in time.
+   * Completes on the part with an echo of each peer and of this node. Empty if a peer does not
+   * reply in time.
    */
   CompletableFuture<Optional<Map<NodeId, Echo>>> start() {
     Set<NodeId> peers = Set.copyOf(links.peers());
-    if (rounds.size() >= ROUNDS_MAX || !peers.stream().allMatch(this::canEcho)) {
+    if (rounds.size() >= ROUNDS_MAX) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     long id = ++lastRound;
@@ -81,10 +80,6 @@ final class EchoRounds {
     }
     var unused = own.apply(id).thenAcceptAsync(echo -> onEcho(links.self(), echo), part);
     return round.result;
-  }
-
-  private boolean canEcho(NodeId peer) {
-    return ClusterFeature.CLIENT_REBALANCING.isIn(links.protocol(peer.name()));
   }
 
   private void fail(long id) {

@@ -28,9 +28,6 @@ public final class SharedRenewals {
   /** Once a request is full. Thousands of leases should not reach a node in one burst. */
   private static final long EARLY_NANOS_MAX = 250_000_000L;
 
-  /** For so long after an older node has refused a shared request, each renewal has its own. */
-  private static final Duration SINGLY = Duration.ofSeconds(30);
-
   private final Timers timers;
   private final BiFunction<RegistryRequest, Duration, CompletableFuture<RegistryReply>> node;
 
@@ -38,7 +35,6 @@ public final class SharedRenewals {
   private final TreeMap<Long, List<Task>> due = new TreeMap<>();
 
   private final AtomicInteger unanswered = new AtomicInteger();
-  private volatile boolean isSingly;
 
   /**
    * {@code onReply} gets what a {@link Renew} would. {@code again} gives a renewal that counts from
@@ -92,7 +88,7 @@ public final class SharedRenewals {
   }
 
   private void send(List<Renewal> all) {
-    for (List<Renewal> part : Lists.partition(all, isSingly ? 1 : RenewAll.LEASES_MAX)) {
+    for (List<Renewal> part : Lists.partition(all, RenewAll.LEASES_MAX)) {
       Renewal first = part.getFirst();
       if (part.size() == 1) {
         var unused = node.apply(new Renew(first.lease), first.timeout).thenAccept(first.onReply);
@@ -121,9 +117,8 @@ public final class SharedRenewals {
     } else if (reply instanceof Failed failed && failed.problem() != Problem.INVALID) {
       sent.forEach(renewal -> renewal.onReply.accept(failed));
     } else {
-      isSingly = true;
-      timers.after(SINGLY, () -> isSingly = false);
-      send(sent);
+      // The shared request can exceed a small limit of frames.
+      sent.forEach(renewal -> send(List.of(renewal)));
     }
   }
 }

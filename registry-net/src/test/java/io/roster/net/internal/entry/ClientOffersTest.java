@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ClientOffersTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-  private final ClientOffers offers = new ClientOffers(true, 0);
+  private final ClientOffers offers = new ClientOffers(0);
 
   @Test
   void a_client_that_stays_is_asked_ever_less_often() {
@@ -26,13 +26,8 @@ class ClientOffersTest {
   }
 
   @Test
-  void an_old_client_gets_no_offer() {
-    assertThat(new ClientOffers(false, 0).isDue(SECOND)).isFalse();
-  }
-
-  @Test
   void a_moving_client_counts_only_for_its_next_node_unless_it_stays() {
-    var onNext = new ClientOffers(true, 0);
+    var onNext = new ClientOffers(0);
     offers.onOffer(0);
 
     offers.onSynced(SECOND);

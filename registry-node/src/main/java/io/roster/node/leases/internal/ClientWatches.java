@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The lists and watches of one connection of a Java client. Thread-safe and non-blocking.
  *
  * <p>A client polls for the parts of each snapshot. It then polls for the changes of all its
- * watches together, or, if it is of an older version, for those of each.
+ * watches together.
  */
 final class ClientWatches {
   private static final Duration POLL_WAIT = Duration.ofSeconds(10);
@@ -31,8 +31,8 @@ final class ClientWatches {
   private static final int WATCHES_MAX = 65_536;
   private static final int WATCH_BYTES = 1 << 10;
 
-  /** The watches that have a poll of their own, and so a thread. */
-  private static final int SINGLE_MAX = 256;
+  /** The watches whose snapshot is unfinished. Each poll for a part has a thread. */
+  private static final int SNAPSHOTS_MAX = 256;
 
   private static final Failed NO_SUCH_WATCH =
       new Failed(Problem.UNAVAILABLE, "no such watch waits for a poll");
@@ -51,7 +51,10 @@ final class ClientWatches {
 
   private volatile boolean isClosed;
 
-  /** The watches between two polls. A client that polls too late starts with a new snapshot. */
+  /**
+   * The watches between two parts of a snapshot. A client that polls too late starts with a new
+   * snapshot.
+   */
   private final Map<NameFeed, Timers.Scheduled> idle = new ConcurrentHashMap<>();
 
   // The same for the followed watches together. Guarded by this.
@@ -65,6 +68,7 @@ final class ClientWatches {
   }
 
   void poll(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+    checkArgument(poll.then() != RegistryRequest.AfterSnapshot.RESERVED, "expected END or FOLLOW");
     if (!poll.isFirst()) {
       resume(poll, reply);
     } else if (poll.then() == RegistryRequest.AfterSnapshot.END) {
@@ -107,7 +111,7 @@ final class ClientWatches {
 
   private void openIfRoom(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
     int count = feeds.size();
-    if (count >= WATCHES_MAX || count - followed.size() >= SINGLE_MAX) {
+    if (count >= WATCHES_MAX || count - followed.size() >= SNAPSHOTS_MAX) {
       reply.accept(new Failed(Problem.FULL, "the client already has " + count + " watches"));
       return;
     }
@@ -165,12 +169,12 @@ final class ClientWatches {
       unwatch(poll.watch());
       return result;
     }
-    if (part.isSynced() && poll.then() == RegistryRequest.AfterSnapshot.END) {
-      unwatch(poll.watch());
-    } else if (part.isSynced() && poll.then() == RegistryRequest.AfterSnapshot.FOLLOW) {
+    if (!part.isSynced()) {
+      beginIdle(poll.watch(), feed);
+    } else if (poll.then() == RegistryRequest.AfterSnapshot.FOLLOW) {
       follow(poll, feed);
     } else {
-      beginIdle(poll.watch(), feed);
+      unwatch(poll.watch());
     }
     return new Changes(part.registered(), part.unregistered(), part.isSynced(), session);
   }
