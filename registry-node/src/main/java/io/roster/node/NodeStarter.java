@@ -15,12 +15,10 @@ import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.netty.NettyTransport;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.cluster.internal.MemberLinks;
-import io.roster.node.cluster.internal.OldNodeRefusal;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetStorage;
@@ -91,8 +89,6 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
     // links
     var links = stops.push("links", MemberLinks.start(system, transport, gossip));
-    var oldNodes = new OldNodeRefusal(system.timers(), transport::requireProtocol);
-    gossip.subscribe(oldNodes::on);
 
     var _ =
         stops.push(
@@ -106,7 +102,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             peer -> arbiter.member().ifPresent(it -> it.linked(peer)), _ -> {}));
     var store = ForwardingNameStore.start(arbiter.names(), transport, SickNodes.of(system));
     Optional<Upgrade.Setup> upgrade =
-        database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip, oldNodes));
+        database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip));
     var ports =
         new NodePorts(
             system,
@@ -124,7 +120,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     Handover handover = services.handover();
     boolean mayVote = !options.quorumVoters().isEmpty();
     handover.setStarting(mayVote);
-    handover.onLog(version -> version.onChange(oldNodes::followLog));
+    handover.onLog(version -> version.onChange(transport::requireProtocol));
 
     // clients
     var fleet = services.fleet();
@@ -206,12 +202,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             HttpPort.GRACE));
   }
 
-  private Upgrade.Setup upgrade(Arbiter arbiter, GossipMembership gossip, OldNodeRefusal oldNodes) {
-    Runnable refuseOldNodes =
-        () -> {
-          arbiter.whenStarted(HazelcastArbiter::refuseOldMembers);
-          oldNodes.require(ClusterFeature.SHARDED_MEMORY_STORE.since());
-        };
+  private Upgrade.Setup upgrade(Arbiter arbiter, GossipMembership gossip) {
+    Runnable refuseOldNodes = () -> arbiter.whenStarted(HazelcastArbiter::refuseOldMembers);
     return new Upgrade.Setup(
         () -> arbiter.member().map(HazelcastArbiter::records),
         arbiter,

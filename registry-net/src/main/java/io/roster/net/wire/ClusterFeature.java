@@ -75,10 +75,17 @@ public enum ClusterFeature {
   OPTIONAL_HAZELCAST(9),
 
   /** The voters' log records its version. */
-  LOG_VERSION(9);
+  LOG_VERSION(9),
 
-  /** The oldest version of a node that this build links to. */
-  public static final int OLDEST = RELAYS.since;
+  /** A failure has a code for its cause, so that no receiver has to match its text. */
+  FAILURE_CODES(10);
+
+  /** The version of the last release. Older nodes and clients are refused. */
+  public static final int OLDEST = 9;
+
+  /** What an operator does about a node or client below {@link #OLDEST}. */
+  public static final String REMEDY =
+      "A node or client of an older release than 7 must be upgraded to release 7 (commit f5428118) first";
 
   /** The version of this build. */
   public static final int NEWEST = values()[values().length - 1].since;

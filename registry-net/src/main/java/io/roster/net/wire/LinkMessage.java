@@ -17,21 +17,8 @@ public sealed interface LinkMessage {
       ByteString nonce,
       Route route,
       int frameBytesMax)
-      implements LinkMessage {
+      implements LinkMessage {}
 
-    /** A hello on a direct connection that states no size limit. */
-    public Hello(
-        int protocolMin,
-        int protocolMax,
-        String cluster,
-        Dialler dialler,
-        LaneInfo laneInfo,
-        ByteString nonce) {
-      this(protocolMin, protocolMax, cluster, dialler, laneInfo, nonce, new Route.Direct(), 0);
-    }
-  }
-
-  /** A {@code frameBytesMax} of 0 states no size limit. */
   record Challenge(int protocol, String cluster, NodeId node, ByteString nonce, int frameBytesMax)
       implements LinkMessage {}
 

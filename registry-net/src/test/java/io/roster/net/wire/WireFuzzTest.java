@@ -49,8 +49,24 @@ class WireFuzzTest {
     var laneInfo = new LaneInfo(5, 1, 4, Optional.of(3L));
     var samples =
         Stream.of(
-            new LinkMessage.Hello(1, 2, "test", new Dialler.Node(NODE), laneInfo, BYTES),
-            new LinkMessage.Hello(1, 2, "test", new Dialler.Client("shop"), laneInfo, BYTES),
+            new LinkMessage.Hello(
+                1,
+                2,
+                "test",
+                new Dialler.Node(NODE),
+                laneInfo,
+                BYTES,
+                new LinkMessage.Route.Direct(),
+                0),
+            new LinkMessage.Hello(
+                1,
+                2,
+                "test",
+                new Dialler.Client("shop"),
+                laneInfo,
+                BYTES,
+                new LinkMessage.Route.Direct(),
+                0),
             new LinkMessage.Challenge(1, "test", NODE, BYTES, 0),
             new LinkMessage.Proof(BYTES),
             new LinkMessage.Accepted(BYTES),

@@ -5,8 +5,10 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.internal.netty.LinkProblem;
 import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.wire.ClusterFeature;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -17,6 +19,9 @@ import java.util.stream.Collectors;
  *
  * <p>Gossip needs only the cluster secret, but links also need a certificate. A node with a wrong
  * certificate becomes a member without links, and no other node is ready until it leaves.
+ *
+ * <p>A node also stays out of a cluster with a member that is too old for a link, even if the other
+ * members accept both. The two would not see each other's names.
  */
 public final class Admission {
 
@@ -36,14 +41,18 @@ public final class Admission {
       throws InterruptedException {
     var self = transport.self().name();
     long notRefusedNanos = System.nanoTime();
-    while (!isOver.getAsBoolean() && transport.peers().isEmpty()) {
-      var others =
+    while (true) {
+      boolean isIn = isOver.getAsBoolean() || !transport.peers().isEmpty();
+      List<Member> others =
           membership.members().stream()
-              .filter(Member::isUp)
-              .map(member -> member.id().name())
-              .filter(name -> !name.equals(self))
+              .filter(member -> member.isUp() && !member.id().name().equals(self))
               .toList();
-      var refusal = refusal(others, transport.problems());
+      Optional<String> tooOld = tooOld(others);
+      if (isIn || tooOld.isPresent()) {
+        return tooOld;
+      }
+      var refusal =
+          refusal(others.stream().map(member -> member.id().name()).toList(), transport.problems());
       if (refusal.isEmpty()) {
         notRefusedNanos = System.nanoTime();
       } else if (System.nanoTime() - notRefusedNanos >= REFUSED_FOR.toNanos()) {
@@ -51,7 +60,18 @@ public final class Admission {
       }
       Thread.sleep(INTERVAL);
     }
-    return Optional.empty();
+  }
+
+  static Optional<String> tooOld(List<Member> others) {
+    List<NodeName> old =
+        others.stream()
+            .filter(member -> member.metadata().protocols().newest() < ClusterFeature.OLDEST)
+            .map(member -> member.id().name())
+            .toList();
+    return Optional.of(
+            "expected nodes of version %d or later, got: an older one on %s. %s"
+                .formatted(ClusterFeature.OLDEST, old, ClusterFeature.REMEDY))
+        .filter(_ -> !old.isEmpty());
   }
 
   /** A node is refused if links to all {@code others} failed, at least one by a refusal. */

@@ -2,8 +2,16 @@ package io.roster.node.cluster.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
+import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.transport.internal.netty.LinkProblem;
+import io.roster.net.wire.ClusterFeature;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,5 +38,23 @@ class AdmissionTest {
   void a_node_with_unreachable_peers_is_not_refused() {
     assertThat(Admission.refusal(List.of(B), Map.of(B, UNREACHABLE))).isEmpty();
     assertThat(Admission.refusal(List.of(), Map.of())).isEmpty();
+  }
+
+  @Test
+  void a_node_stays_out_of_a_cluster_with_a_member_from_before_the_last_release() {
+    Member released = member(B, ClusterFeature.OLDEST);
+
+    assertThat(Admission.tooOld(List.of(released))).isEmpty();
+    assertThat(Admission.tooOld(List.of(released, member(C, ClusterFeature.OLDEST - 1))))
+        .hasValueSatisfying(it -> assertThat(it).contains("on [c]", ClusterFeature.REMEDY));
+  }
+
+  private static Member member(NodeName name, int version) {
+    return new Member(
+        new NodeId(name, 1),
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        MemberState.ALIVE,
+        0,
+        NodeMetadata.PLAIN.withProtocols(new ProtocolVersions(2, version)));
   }
 }

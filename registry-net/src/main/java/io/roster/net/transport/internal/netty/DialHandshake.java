@@ -7,6 +7,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.roster.core.identity.NodeId;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.TlsFailure;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Challenge;
 import io.roster.net.wire.LinkMessage.Hello;
@@ -75,7 +76,11 @@ final class DialHandshake extends Handshake {
       open(new LaneConnection(channel, limits, challenge.protocol()), challenge.node());
     } else if (message instanceof Refused(RefusalCode code, String detail)) {
       finish();
-      onFailure(channel, code, detail);
+      // A node that is too old cannot know the remedy.
+      onFailure(
+          channel,
+          code,
+          code == RefusalCode.PROTOCOL ? detail + ". " + ClusterFeature.REMEDY : detail);
     } else {
       throw new Failure(
           RefusalCode.MALFORMED, "a handshake message", message.getClass().getSimpleName());

@@ -33,14 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Handshake extends ChannelInboundHandlerAdapter {
 
-  /** The oldest version of a client. {@link ClusterFeature} lists the later ones. */
-  static final int PROTOCOL_MIN = 1;
-
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";
-
-  /** The size limit of a peer whose version does not state one. */
-  private static final int UNSTATED_BYTES_MAX = 16 << 20;
 
   private static final int FRAME_BYTES_MIN = 1024;
   private static final int NONCE_BYTES = 32;
@@ -96,8 +90,7 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
    */
   final LinkOptions.Limits limitsFor(int peerBytesMax) {
     var own = options.limits();
-    int accepted = peerBytesMax == 0 ? UNSTATED_BYTES_MAX : peerBytesMax;
-    int bytesMax = Math.clamp(accepted, FRAME_BYTES_MIN, own.frameBytesMax());
+    int bytesMax = Math.clamp(peerBytesMax, FRAME_BYTES_MIN, own.frameBytesMax());
     return new LinkOptions.Limits(own.dataLanes(), bytesMax, own.bufferBytesMax());
   }
 
@@ -137,9 +130,10 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
   /** Checks the fields that Hello and Challenge have in common. */
   final void check(int protocolMin, int protocolMax, String cluster, ByteString nonce)
       throws Failure {
-    if (protocolMin > ClusterFeature.NEWEST || protocolMax < PROTOCOL_MIN) {
-      var supported = "protocol " + PROTOCOL_MIN + " to " + ClusterFeature.NEWEST;
-      throw new Failure(RefusalCode.PROTOCOL, supported, protocolMin + " to " + protocolMax);
+    if (protocolMin > ClusterFeature.NEWEST || protocolMax < ClusterFeature.OLDEST) {
+      var supported = "protocol " + ClusterFeature.OLDEST + " to " + ClusterFeature.NEWEST;
+      var got = protocolMin + " to " + protocolMax + ". " + ClusterFeature.REMEDY;
+      throw new Failure(RefusalCode.PROTOCOL, supported, got);
     }
     if (!cluster.equals(options.cluster())) {
       throw new Failure(

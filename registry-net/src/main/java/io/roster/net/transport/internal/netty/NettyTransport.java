@@ -190,10 +190,15 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     links.send(new LinkInput.Reroute(peer));
   }
 
-  /** Closes and refuses the links to nodes without this protocol. Clients may have any. */
+  /** Closes and refuses the links to nodes without this protocol. It does not affect clients. */
   public void requireProtocol(int oldest) {
-    connector.protocolMin = oldest;
+    connector.protocolMin = Math.max(oldest, ClusterFeature.OLDEST);
     peers().stream().map(NodeId::name).filter(it -> protocol(it) < oldest).forEach(this::reset);
+  }
+
+  /** The oldest protocol that a linked node may have. */
+  public int oldestProtocol() {
+    return connector.protocolMin;
   }
 
   /** Stops dialling and accepting nodes. Existing links stay up. */

@@ -7,6 +7,7 @@ import io.netty.handler.codec.DecoderException;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.transport.RefusalLog;
+import io.roster.net.wire.ClusterFeature;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
@@ -21,7 +22,7 @@ class AcceptHandshakeTest {
         new AcceptHandshake(
             new NodeId(new NodeName("a"), 1),
             LinkProbe.OPTIONS,
-            Handshake.PROTOCOL_MIN,
+            ClusterFeature.OLDEST,
             refusals,
             (_, _) -> {}));
   }

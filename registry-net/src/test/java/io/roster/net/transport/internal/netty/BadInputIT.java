@@ -16,6 +16,7 @@ import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
+import io.roster.net.wire.LinkMessage.Route;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
 import java.io.DataInputStream;
@@ -23,6 +24,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +67,29 @@ class BadInputIT {
   }
 
   private static Hello hello(String cluster, Dialler dialler, LaneInfo laneInfo) {
-    return new Hello(1, 2, cluster, dialler, laneInfo, Handshake.nonce());
+    int version = ClusterFeature.OLDEST;
+    return new Hello(
+        version,
+        version,
+        cluster,
+        dialler,
+        laneInfo,
+        Handshake.nonce(),
+        new Route.Direct(),
+        1 << 20);
+  }
+
+  private static ByteString helloOfVersions(int oldest, int newest, Dialler dialler) {
+    return LinkWire.encode(
+        new Hello(
+            oldest,
+            newest,
+            "test",
+            dialler,
+            client().laneInfo(),
+            Handshake.nonce(),
+            new Route.Direct(),
+            1 << 20));
   }
 
   private static Hello client() {
@@ -118,29 +142,24 @@ class BadInputIT {
   }
 
   @Test
-  void a_node_that_is_older_than_any_release_is_refused() throws Exception {
-    try (var socket = dial()) {
-      var old = new Dialler.Node(new NodeId(new NodeName("old"), 1));
-      write(
-          socket,
-          LinkWire.encode(new Hello(1, 1, "test", old, client().laneInfo(), Handshake.nonce())));
+  void a_node_or_client_from_before_the_last_release_is_refused_with_the_remedy() throws Exception {
+    var node = new Dialler.Node(new NodeId(new NodeName("old"), 1));
+    for (Dialler old : List.of(node, new Dialler.Client("old"))) {
+      try (var socket = dial()) {
+        write(socket, helloOfVersions(1, ClusterFeature.OLDEST - 1, old));
 
-      assertThat(refusal(socket).code()).isEqualTo(RefusalCode.PROTOCOL);
+        Refused refusal = refusal(socket);
+        assertThat(refusal.code()).isEqualTo(RefusalCode.PROTOCOL);
+        assertThat(refusal.detail()).endsWith(ClusterFeature.REMEDY);
+      }
     }
   }
 
   @Test
   void another_protocol_is_refused() throws Exception {
     try (var socket = dial()) {
-      var future =
-          new Hello(
-              ClusterFeature.NEWEST + 1,
-              ClusterFeature.NEWEST + 3,
-              "test",
-              new Dialler.Client("raw"),
-              new LaneInfo(0, 0, 1, Optional.empty()),
-              Handshake.nonce());
-      write(socket, LinkWire.encode(future));
+      int future = ClusterFeature.NEWEST + 1;
+      write(socket, helloOfVersions(future, future + 2, new Dialler.Client("raw")));
 
       assertThat(refusal(socket).code()).isEqualTo(RefusalCode.PROTOCOL);
     }

@@ -10,12 +10,14 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.options.LinkTimes;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage.Accepted;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Heartbeat;
 import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
+import io.roster.net.wire.LinkMessage.Route;
 import io.roster.net.wire.LinkWire;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -53,12 +55,14 @@ class SilentPeerIT {
     var hello =
         LinkWire.encode(
             new Hello(
-                1,
-                2,
+                ClusterFeature.OLDEST,
+                ClusterFeature.NEWEST,
                 "test",
                 new Dialler.Node(new NodeId(new NodeName("frozen"), 9)),
                 new LaneInfo(77, lane, 2, Optional.empty()),
-                Handshake.nonce()));
+                Handshake.nonce(),
+                new Route.Direct(),
+                1 << 20));
     write(socket, hello);
     var challenge = read(socket);
     var mac =

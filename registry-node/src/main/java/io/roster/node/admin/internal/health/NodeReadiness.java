@@ -4,7 +4,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.transport.internal.netty.LinkProblem;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
@@ -17,14 +16,12 @@ import io.roster.node.internal.NameLoss;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.log.internal.LogHealth;
 import io.roster.node.quorum.internal.QuorumHealth;
-import io.roster.node.raftregistry.internal.LogVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -148,10 +145,9 @@ public final class NodeReadiness {
         .map(LogHealth::change);
   }
 
-  /** A node that is set aside, or too old for the log, must not take the others out of service. */
+  /** A node that is set aside, or too old for a link, must not take the others out of service. */
   private Stream<NodeId> needed() {
-    int firstOfLog = parts.log().isEmpty() ? 0 : ClusterFeature.VOTERS_LOG.since();
-    int oldest = parts.logVersion().map(LogVersion::current).orElse(firstOfLog);
+    int oldest = parts.transport().oldestProtocol();
     return parts.membership().members().stream()
         .filter(it -> it.isUp() && it.metadata().protocols().newest() >= oldest)
         .map(Member::id)
@@ -161,14 +157,9 @@ public final class NodeReadiness {
   private List<NodeId> peersWithMissingNames() {
     var transport = parts.transport();
     var workers = parts.services().replica().workers;
-    // Nodes without shards register their workers like other processes.
-    Predicate<NodeId> hasWorkersOf =
-        peer ->
-            workers.hasListOf(peer)
-                || !ClusterFeature.SHARDED_MEMORY_STORE.isIn(transport.protocol(peer.name()));
     return needed()
         .filter(transport::isLinked)
-        .filter(peer -> !parts.names().hasClaimsOf(peer) || !hasWorkersOf.test(peer))
+        .filter(peer -> !parts.names().hasClaimsOf(peer) || !workers.hasListOf(peer))
         .toList();
   }
 

@@ -31,12 +31,12 @@ public record VersionUpgrade(NodeParts parts) {
     int version = parts.logVersion().map(LogVersion::current).orElse(oldest);
     List<String> refused =
         up.stream()
-            .filter(it -> ClusterFeature.LOG_VERSION.isIn(version) && versionOf(it) < version)
+            .filter(it -> versionOf(it) < parts.transport().oldestProtocol())
             .map(it -> it.id().name().value())
             .toList();
     String detail = "the cluster has version " + version;
     if (!refused.isEmpty()) {
-      detail += ", and refuses the older nodes " + refused + "; start the newer Roster on them";
+      detail = "the older nodes " + refused + " are refused; start the newer Roster on them";
     } else if (oldest < ClusterFeature.NEWEST) {
       detail += ", and some nodes are not upgraded yet";
     } else if (isPending() && awaitsVoter()) {

@@ -24,12 +24,9 @@ import java.util.stream.Stream;
 public final class RegistryFormat {
 
   /** The version of a log that records none. */
-  public static final int FIRST_VERSION = ClusterFeature.VOTERS_LOG.since();
+  public static final int FIRST_VERSION = 8;
 
-  /**
-   * The stored name of the records that have the version. Release 6 quotes it when it refuses the
-   * log, so the name has the remedy.
-   */
+  /** The name under which the records that have the version are stored. */
   static final String VERSION_RECORD =
       "Version (the upgrade is finished: keep the files, and start the newer Roster again)";
 

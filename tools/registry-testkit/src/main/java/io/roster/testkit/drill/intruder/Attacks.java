@@ -16,6 +16,7 @@ import io.roster.net.wire.LinkMessage.Hello;
 import io.roster.net.wire.LinkMessage.LaneInfo;
 import io.roster.net.wire.LinkMessage.Proof;
 import io.roster.net.wire.LinkMessage.Refused;
+import io.roster.net.wire.LinkMessage.Route;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
 import io.roster.node.config.HostPort;
@@ -230,7 +231,16 @@ final class Attacks {
       var self = new Dialler.Node(new NodeId(new NodeName("intruder"), 1));
       var laneInfo = new LaneInfo(1, 0, 3, Optional.empty());
       var random = ByteString.copyFrom(new SecureRandom().generateSeed(32));
-      var hello = new Hello(1, ClusterFeature.NEWEST, IntruderCluster.NAME, self, laneInfo, random);
+      var hello =
+          new Hello(
+              1,
+              ClusterFeature.NEWEST,
+              IntruderCluster.NAME,
+              self,
+              laneInfo,
+              random,
+              new Route.Direct(),
+              0);
       var reply = ask(socket, hello);
       if (reply instanceof Challenge) {
         reply = ask(socket, new Proof(random));
