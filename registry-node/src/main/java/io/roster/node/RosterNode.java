@@ -50,7 +50,6 @@ import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
-import io.roster.node.raftregistry.internal.handover.Handover;
 import io.roster.worker.RosterModule;
 import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
@@ -575,7 +574,6 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     system().whenExited(Part.supervisor(system()), why -> thread.execute(() -> onFailed(why)));
     thread.execute(this::stopIfRefused);
     var _ = services.fleet().admin().refusal().thenAcceptAsync(this::onRefused, thread);
-    var _ = Handover.of(system()).refusal().thenAcceptAsync(this::onRefused, thread);
   }
 
   /** The other nodes now ignore this one, so it can neither move workers nor leave. */

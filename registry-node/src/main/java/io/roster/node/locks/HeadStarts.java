@@ -8,15 +8,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Delays this node's next attempt at a lock that it has just released. It sees its own release
- * first, and would otherwise always win where no line decides: without a wait, and beside older
- * nodes. Thread-safe.
+ * first, and would otherwise always win without a wait, where no line decides. Thread-safe.
  */
 final class HeadStarts {
 
-  private static final Duration SHORT = Duration.ofMillis(2);
-
   /** Enough for a distant or busy node, but too costly for every release. */
-  private static final Duration LONG = Duration.ofMillis(50);
+  private static final Duration HEAD_START = Duration.ofMillis(50);
 
   private static final long STREAK_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -28,7 +25,7 @@ final class HeadStarts {
   }
 
   private final Cache<ProcessName, Streak> streaks =
-      CacheBuilder.newBuilder().expireAfterWrite(LONG).build();
+      CacheBuilder.newBuilder().expireAfterWrite(HEAD_START).build();
 
   /** Call it before an attempt. If that succeeds, run the result at the release. */
   Runnable onAttempt(ProcessName lock) {
@@ -46,9 +43,9 @@ final class HeadStarts {
   /** Sleeps for the rest of the head start, but leaves half of the time to the attempt. */
   void give(ProcessName lock, long deadline) throws InterruptedException {
     Streak last = streaks.getIfPresent(lock);
-    if (last != null) {
+    if (last != null && last.isOver()) {
       long now = System.nanoTime();
-      long rest = last.releaseNanos + (last.isOver() ? LONG : SHORT).toNanos() - now;
+      long rest = last.releaseNanos + HEAD_START.toNanos() - now;
       TimeUnit.NANOSECONDS.sleep(Math.min(rest, (deadline - now) / 2));
     }
   }

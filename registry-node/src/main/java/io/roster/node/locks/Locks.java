@@ -187,9 +187,6 @@ public final class Locks {
   private LockResult<HeldLock> await(Owned wanted, long deadline) throws InterruptedException {
     LockResult<HeldLock> result = new LockResult.Busy<>();
     if (lines.table.isOpen(wanted.name())) {
-      if (lines.hasOlderPeers()) {
-        headStarts.give(wanted.name(), deadline);
-      }
       result = attempt(wanted, deadline - System.nanoTime());
     }
     return result instanceof LockResult.Acquired ? result : awaitTurn(wanted, deadline, result);

@@ -1,9 +1,5 @@
 package io.roster.node.names;
 
-import static io.roster.net.wire.ClusterFeature.OWNER_CHECKS;
-import static io.roster.net.wire.ClusterFeature.VOTERS_LOG;
-
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Membership;
@@ -12,7 +8,6 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.SharedWrites;
 import io.roster.node.names.internal.NamesMessage;
@@ -61,13 +56,9 @@ final class PeerMessages {
 
   /** Call it on the names thread. */
   void send(List<NodeId> peers, NamesMessage message) {
-    if (message instanceof NamesMessage.OfLog || message instanceof NamesMessage.Doubt) {
-      peers.stream().filter(transport::isLinked).forEach(peer -> sendByVersion(peer, message));
-    } else {
-      var frame = frame(message);
-      for (var peer : peers) {
-        var _ = writes.send(peer, frame);
-      }
+    var frame = frame(message);
+    for (var peer : peers) {
+      var _ = writes.send(peer, frame);
     }
   }
 
@@ -84,29 +75,6 @@ final class PeerMessages {
       case Sent.Overloaded _ -> Optional.of("the link to node " + to + " is overloaded");
       case Sent.TooLarge _ -> Optional.of("not sent to node " + to + ": " + sent);
     };
-  }
-
-  private void sendByVersion(NodeId to, NamesMessage message) {
-    encodeFor(transport.protocol(to.name()), message)
-        .ifPresent(bytes -> writes.send(to, new Frame(Feature.NAMES, bytes)));
-  }
-
-  /** An older release gets the nearest message that it knows, if there is one. */
-  static Optional<ByteString> encodeFor(int version, NamesMessage message) {
-    if (message instanceof NamesMessage.Budget(long limit) && !VOTERS_LOG.isIn(version)) {
-      return Optional.of(ReleasedPeers.budgetAsDigest(limit));
-    }
-    NamesMessage known =
-        OWNER_CHECKS.isIn(version)
-            ? message
-            : switch (message) {
-              case NamesMessage.Doubt it -> new NamesMessage.Verify(List.of(it.claim()));
-              case NamesMessage.ConfirmNode it ->
-                  new NamesMessage.Confirm(it.question(), it.anyClaim());
-              case NamesMessage.Exited _ -> null;
-              default -> message;
-            };
-    return Optional.ofNullable(known).map(NamesCodec::encode);
   }
 
   private Frame frame(NamesMessage message) {

@@ -311,8 +311,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
           disputes.reconnected(from);
         }
       }
-      case NamesMessage.Want(long sequence, boolean inColumns) ->
-          stream.sendSince(sequence, inColumns);
+      case NamesMessage.Want(long sequence) -> stream.sendSince(sequence);
       case NamesMessage.Delta delta -> stream.delta(delta);
       case NamesMessage.Snapshot snapshot -> stream.snapshot(snapshot);
       case NamesMessage.Verify(var all) -> {

@@ -33,18 +33,13 @@ public sealed interface NamesMessage {
    * Requests the changes after {@code sequence}, or a snapshot if it is negative. During a snapshot
    * it requests the next parts.
    */
-  record Want(long sequence, boolean takesColumns) implements NamesMessage {
-    public Want(long sequence) {
-      this(sequence, true);
-    }
-  }
+  record Want(long sequence) implements NamesMessage {}
 
   /** The changes that follow sequence number {@code after}. */
   record Delta(long after, List<Change> changes) implements NamesMessage {}
 
   /** One part, counted from zero, of all the sender's claims at {@code sequence}. */
-  record Snapshot(long sequence, int part, int parts, List<Claim> claims, boolean inColumns)
-      implements NamesMessage {}
+  record Snapshot(long sequence, int part, int parts, List<Claim> claims) implements NamesMessage {}
 
   /** Asks whether registrations of the receiver are still valid. */
   record Verify(List<Registered> registrations) implements NamesMessage {}
@@ -124,7 +119,7 @@ public sealed interface NamesMessage {
 
   /**
    * Asks whether the receiver has a tenure, and the log has all its exits so far. There is no reply
-   * until then. An older node gets a {@link Confirm} for {@code anyClaim} instead.
+   * until then. The reply repeats {@code anyClaim}, because a {@link Confirmed} needs one.
    */
   record ConfirmNode(long question, Registered anyClaim) implements OfLog {}
 

@@ -151,7 +151,7 @@ public final class OwnStream {
   }
 
   /** The current claims. Each part is built when it is read. */
-  Iterator<NamesMessage> snapshot(boolean inColumns) {
+  Iterator<NamesMessage> snapshot() {
     Iterator<ClaimRow> rows = table.frozenRows();
     long at = sequence;
     int claims = count;
@@ -161,7 +161,7 @@ public final class OwnStream {
         .<NamesMessage>mapToObj(
             part -> {
               var batch = nextClaims(rows, Math.min(size, claims - part * size));
-              return new NamesMessage.Snapshot(at, part, parts, batch, inColumns);
+              return new NamesMessage.Snapshot(at, part, parts, batch);
             })
         .iterator();
   }

@@ -102,13 +102,13 @@ final class PeerStream {
   }
 
   /** Sends the local changes that the peer lacks, or the next window of a snapshot. */
-  void sendSince(long sequence, boolean inColumns) {
+  void sendSince(long sequence) {
     if (!unsentParts.hasNext()) {
       if (state.own.hasChangesSince(sequence)) {
         state.own.since(sequence).forEach(delta -> state.outbox.send(peer, delta));
         return;
       }
-      unsentParts = state.own.snapshot(inColumns);
+      unsentParts = state.own.snapshot();
     }
     for (int i = 0; i < state.limits.of(WINDOW, 1) && unsentParts.hasNext(); i++) {
       state.outbox.send(peer, unsentParts.next());
@@ -185,7 +185,7 @@ final class PeerStream {
     }
     int next = part.part() + 1;
     if (next % state.limits.of(WINDOW, 1) == 0 && next < part.parts()) {
-      // An older sender has sent all parts already. A lower sequence would make it repeat them.
+      // If the sender has sent all parts already, a lower sequence would make it repeat them.
       want(Math.max(applied, part.sequence()));
     }
     var snapshot = incoming;

@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Encodes and decodes the messages between name tables. */
 public final class NamesCodec {
 
-  /** The only scope. Older versions ignore frames without it. */
+  /** The only scope. Nodes ignore frames without it. */
   private static final String SCOPE = "default";
 
   private NamesCodec() {}
@@ -30,18 +30,18 @@ public final class NamesCodec {
         var digest = frame.getDigestBuilder().setSequence(sequence).setHash(hash).setAnswer(answer);
         digest.setLimitBytes(limit);
       }
-      case NamesMessage.Want(long sequence, boolean takesColumns) ->
-          frame.getWantBuilder().setSequence(sequence).setTakesColumns(takesColumns);
+      case NamesMessage.Want(long sequence) ->
+          frame.getWantBuilder().setSequence(sequence).setTakesColumns(true);
       case NamesMessage.Delta(long after, var changes) -> {
         var delta = frame.getDeltaBuilder().setAfter(after);
         changes.forEach(change -> delta.addChanges(encode(change)));
       }
-      case NamesMessage.Snapshot(long sequence, int part, int parts, var claims, var inColumns) -> {
+      case NamesMessage.Snapshot(long sequence, int part, int parts, var claims) -> {
         var snapshot =
             frame.getSnapshotBuilder().setSequence(sequence).setPart(part).setParts(parts);
-        var columns = inColumns ? snapshot.getColumnsBuilder() : null;
+        var columns = snapshot.getColumnsBuilder();
         for (Claim claim : claims) {
-          if (columns == null || !ClaimCodec.addTo(columns, claim)) {
+          if (!ClaimCodec.addTo(columns, claim)) {
             snapshot.addClaims(ClaimCodec.encode(claim));
           }
         }
@@ -161,8 +161,7 @@ public final class NamesCodec {
         yield new NamesMessage.Digest(
             digest.getSequence(), digest.getHash(), digest.getAnswer(), digest.getLimitBytes());
       }
-      case WANT ->
-          new NamesMessage.Want(frame.getWant().getSequence(), frame.getWant().getTakesColumns());
+      case WANT -> new NamesMessage.Want(frame.getWant().getSequence());
       case DELTA ->
           new NamesMessage.Delta(
               frame.getDelta().getAfter(),
@@ -172,11 +171,7 @@ public final class NamesCodec {
         var claims = ClaimCodec.decode(snapshot.getColumns());
         snapshot.getClaimsList().forEach(claim -> claims.add(ClaimCodec.decode(claim)));
         yield new NamesMessage.Snapshot(
-            snapshot.getSequence(),
-            snapshot.getPart(),
-            snapshot.getParts(),
-            claims,
-            snapshot.hasColumns());
+            snapshot.getSequence(), snapshot.getPart(), snapshot.getParts(), claims);
       }
       case VERIFY ->
           new NamesMessage.Verify(

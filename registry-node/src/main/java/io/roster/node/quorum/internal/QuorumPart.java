@@ -112,9 +112,7 @@ public final class QuorumPart {
   private void perform(TenureEffect effect) {
     switch (effect) {
       case TenureEffect.Send(var to, var message) -> {
-        if (VoterFrame.isReadBy(to.name(), transport)) {
-          var _ = transport.sendOrBreak(to.name(), Lane.control(), frame(to, message));
-        }
+        var _ = transport.sendOrBreak(to.name(), Lane.control(), frame(to, message));
       }
       case TenureEffect.Held(long untilNanos, var otherHolders) -> {
         heldUntilNanos = untilNanos;

@@ -79,7 +79,7 @@ public final class QuorumCodec {
         yield new QuorumMessage.Grant(frame.getGrant().getRound(), holders);
       }
       case LEAVE -> new QuorumMessage.Leave();
-      case ASK, TELL, MESSAGE_NOT_SET ->
+      case MESSAGE_NOT_SET ->
           throw new WireException("expected a message of the quorum, got: an unknown kind");
     };
   }

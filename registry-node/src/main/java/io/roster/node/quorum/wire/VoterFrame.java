@@ -1,9 +1,6 @@
 package io.roster.node.quorum.wire;
 
 import com.google.protobuf.ByteString;
-import io.roster.core.identity.NodeName;
-import io.roster.net.transport.Transport;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 
 /**
@@ -19,11 +16,6 @@ public enum VoterFrame {
 
   VoterFrame(int tag) {
     this.tag = (byte) tag;
-  }
-
-  /** A released node would log a warning for each frame. */
-  public static boolean isReadBy(NodeName peer, Transport transport) {
-    return ClusterFeature.VOTERS_LOG.isIn(transport.protocol(peer));
   }
 
   public static boolean matchesAny(ByteString frame) {

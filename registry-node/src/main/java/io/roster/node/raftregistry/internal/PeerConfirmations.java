@@ -31,8 +31,6 @@ import java.util.stream.Stream;
  * incarnation, and all names of others are hidden while this node's view is not current. They
  * return only when that node confirms that it has a tenure, and that the log has all its earlier
  * exits. A barrier then brings these exits here.
- *
- * <p>A node of release 6 confirms only one of its names, which at least proves its tenure.
  */
 final class PeerConfirmations {
 

@@ -62,8 +62,7 @@ class NameTableCostTest {
       claims.add(peerClaim(i));
     }
     table.handle(new NamesInput.MemberUp(PEER), 0);
-    table.handle(
-        new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, claims, false)), 0);
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, claims)), 0);
 
     var effects = new ArrayList<>(table.handle(new NamesInput.MemberDown(PEER), 0));
     assertThat(effects).as("the first step").hasSizeLessThan(claims.size() / 2);
@@ -147,7 +146,7 @@ class NameTableCostTest {
 
     table.handle(new NamesInput.MemberUp(PEER), 0);
     table.handle(
-        new NamesInput.Received(PEER, new NamesMessage.Snapshot(2, 0, 1, List.of(kept), false)), 0);
+        new NamesInput.Received(PEER, new NamesMessage.Snapshot(2, 0, 1, List.of(kept))), 0);
 
     assertThat(table.table().claims("")).containsExactly(kept);
   }
@@ -208,8 +207,7 @@ class NameTableCostTest {
       rivals.add(Claim.first(rival.name(), 0, rival.owner(), rival.id(), Map.of()));
     }
     table.handle(new NamesInput.MemberUp(PEER), 0);
-    table.handle(
-        new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, rivals, false)), 0);
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, rivals)), 0);
 
     long nanos = completeArrival();
     for (var batch : Lists.partition(rivals, 4_000)) {
@@ -253,8 +251,7 @@ class NameTableCostTest {
   private List<Claim> peerClaims() {
     var claims = IntStream.rangeClosed(1, 20_000).mapToObj(NameTableCostTest::peerClaim).toList();
     table.handle(new NamesInput.MemberUp(PEER), 0);
-    table.handle(
-        new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, claims, false)), 0);
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, claims)), 0);
     return table.table().claims("").toList();
   }
 

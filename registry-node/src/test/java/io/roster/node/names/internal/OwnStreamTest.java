@@ -31,7 +31,7 @@ class OwnStreamTest {
             .toList();
     claims.forEach(state::hold);
 
-    assertThat(Streams.stream(state.own.snapshot(true)).map(NamesMessage.Snapshot.class::cast))
+    assertThat(Streams.stream(state.own.snapshot()).map(NamesMessage.Snapshot.class::cast))
         .hasSize(3)
         .flatMap(NamesMessage.Snapshot::claims)
         .isEqualTo(claims);

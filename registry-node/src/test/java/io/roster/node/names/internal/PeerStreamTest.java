@@ -52,17 +52,17 @@ class PeerStreamTest {
     IntStream.rangeClosed(1, NAMES).forEach(i -> state.hold(claim(SELF, i)));
 
     for (int window = 0; window < 5; window++) {
-      stream.sendSince(0, true);
+      stream.sendSince(0);
     }
 
-    assertThat(sent()).isEqualTo(ImmutableList.copyOf(state.own.snapshot(true)));
+    assertThat(sent()).isEqualTo(ImmutableList.copyOf(state.own.snapshot()));
   }
 
   @Test
   void an_older_sender_is_not_asked_to_repeat_its_snapshot() {
     IntStream.rangeClosed(1, NAMES).forEach(i -> remote.hold(claim(PEER, i)));
 
-    remote.own.snapshot(true).forEachRemaining(part -> stream.snapshot((Snapshot) part));
+    remote.own.snapshot().forEachRemaining(part -> stream.snapshot((Snapshot) part));
     stream.compare(remote.own.digest(false));
 
     assertThat(sent()).containsOnly(new Want(NAMES));
@@ -73,7 +73,7 @@ class PeerStreamTest {
   void a_change_during_a_snapshot_is_not_undone_by_a_later_part() {
     IntStream.rangeClosed(1, NAMES).forEach(i -> remote.hold(claim(PEER, i)));
     var _ = remote.own.takeUnsent();
-    var parts = remote.own.snapshot(true);
+    var parts = remote.own.snapshot();
     stream.snapshot((Snapshot) parts.next());
     var unsent = remote.index.table.claims("").skip(NAMES - 2).toList();
 
@@ -94,7 +94,7 @@ class PeerStreamTest {
     stream.delta((Delta) remote.own.takeUnsent().getFirst());
     remote.drop(claim(PEER, 1));
 
-    stream.snapshot((Snapshot) remote.own.snapshot(true).next());
+    stream.snapshot((Snapshot) remote.own.snapshot().next());
     stream.compare(remote.own.digest(false));
 
     assertThat(state.index.table.claims("")).containsExactly(claim(PEER, 2));

@@ -31,8 +31,7 @@ class TakeoverTest {
     Claim third = transfer(transfer(register(new Mode.Unique()), B), C);
     table.handle(new NamesInput.MemberUp(C), 0);
     table.handle(new NamesInput.LinkUp(C), 0);
-    table.handle(
-        new NamesInput.Received(C, new NamesMessage.Snapshot(1, 0, 1, List.of(third), false)), 0);
+    table.handle(new NamesInput.Received(C, new NamesMessage.Snapshot(1, 0, 1, List.of(third))), 0);
     table.handle(new NamesInput.Received(C, new NamesMessage.Digest(0, 0, false)), 0);
 
     assertThat(contestsAt(400)).isFalse();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.naming.Registration;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -39,16 +38,15 @@ class NamesCodecTest {
     return Stream.of(
         new NamesMessage.Digest(7, -1, true).withLimit(1L << 40),
         new NamesMessage.Want(-1),
-        new NamesMessage.Want(9, false),
+        new NamesMessage.Want(9),
         new NamesMessage.Delta(
             4,
             List.of(
                 new Change.Hold(SUCCESSOR),
                 new Change.Drop(SampleClaims.NAME, CLAIM.id()),
                 new Change.Lost(CLAIM, SUCCESSOR))),
-        new NamesMessage.Snapshot(4, 1, 2, List.of(CLAIM, SUCCESSOR), false),
-        new NamesMessage.Snapshot(0, 0, 1, List.of(), false),
-        new NamesMessage.Snapshot(0, 0, 1, List.of(), true),
+        new NamesMessage.Snapshot(4, 1, 2, List.of(CLAIM, SUCCESSOR)),
+        new NamesMessage.Snapshot(0, 0, 1, List.of()),
         new NamesMessage.Snapshot(
             4,
             1,
@@ -57,8 +55,7 @@ class NamesCodecTest {
                 SampleClaims.claim("a", 1, 2),
                 SampleClaims.claim("a", 3, 4),
                 SampleClaims.claim("b", 5, 6),
-                SUCCESSOR),
-            true),
+                SUCCESSOR)),
         new NamesMessage.Verify(List.of(REGISTERED)),
         new NamesMessage.Verify(List.of()),
         new NamesMessage.Budget(1L << 40),
@@ -101,12 +98,6 @@ class NamesCodecTest {
 
   private static NamesMessage answer(Registration registration) {
     return new NamesMessage.TransferAnswer(9, registration);
-  }
-
-  @Test
-  void a_released_node_reads_the_budget_as_a_digest() throws Exception {
-    assertThat(NamesCodec.decode(ReleasedPeers.budgetAsDigest(7)))
-        .isEqualTo(new NamesMessage.Digest(0, -1, false, 7));
   }
 
   @ParameterizedTest

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.fuzz.Fuzz;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.wire.NamesCodec;
@@ -53,17 +52,13 @@ class QuorumFuzzTest {
   }
 
   @Test
-  void frames_of_the_quorum_differ_from_those_of_names_and_of_released_voters()
-      throws WireException {
+  void frames_of_the_quorum_differ_from_those_of_names() throws WireException {
     for (var sample : SAMPLES) {
       ByteString frame = QuorumCodec.encode(sample);
 
       assertThat(VoterFrame.matchesAny(frame)).isTrue();
-      assertThat(ReleasedPeers.isQuorumFrame(frame)).isFalse();
       assertThat(QuorumCodec.decode(frame)).isEqualTo(sample);
     }
     assertThat(VoterFrame.matchesAny(NamesCodec.encode(new NamesMessage.Want(0)))).isFalse();
-    assertThat(ReleasedPeers.isQuorumFrame(ByteString.fromHex("6a000a0764656661756c74c00601")))
-        .isTrue();
   }
 }

@@ -31,7 +31,7 @@ final class LanSim extends SimCluster {
   private static final NodeMetadata METADATA =
       NodeMetadata.PLAIN
           .withArbiterReady(true)
-          .withProtocols(new ProtocolVersions(1, ClusterFeature.HEALTH_PROBES.since()));
+          .withProtocols(new ProtocolVersions(ClusterFeature.OLDEST, ClusterFeature.NEWEST));
 
   final List<LanHost> hosts = new ArrayList<>();
   final LanStore store;

@@ -210,7 +210,7 @@ final class SimQuorumNode {
     int protocol = cluster.protocol(id, peer);
     clients.send(
         isUp ? new ClientLeaseInput.LinkUp(peer, protocol) : new ClientLeaseInput.LinkDown(peer));
-    lines.host.send(isUp ? new LineInput.LinkUp(peer, protocol) : new LineInput.LinkDown(peer));
+    lines.host.send(isUp ? new LineInput.LinkUp(peer) : new LineInput.LinkDown(peer));
     sendToNames(isUp ? new NamesInput.LinkUp(peer) : new NamesInput.LinkDown(peer));
   }
 

@@ -121,7 +121,7 @@ final class VoterCopies {
         : Optional.empty();
   }
 
-  /** A refusal is the voter's entry and the copy's leave. An older release stops at the latter. */
+  /** A refusal is the voter's entry and the copy's leave. */
   private void refuse(Claimant copy, Member voter) {
     if (!isJustRefused(copy.id.name())) {
       refusedAtNanos.put(copy.id.name(), context.nowNanos);

@@ -204,21 +204,18 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
     var seen = new TreeMap<NodeName, Set<Symptom>>();
     boolean allowsAside = settings.allowsAside();
     for (PeerHealth peer : peers.values()) {
-      allowsAside &= !peer.isUp() || (peer.takesPart() && peer.allowsAside);
-      if (peer.takesPart()) {
-        if (copies == StateCopies.MOVING) {
-          peer.prolongStart(now);
-        }
-        peer.judge(norm, isDisputed(peer.name()), now);
+      allowsAside &= !peer.isUp() || peer.allowsAside;
+      if (copies == StateCopies.MOVING) {
+        peer.prolongStart(now);
       }
+      peer.judge(norm, isDisputed(peer.name()), now);
     }
     // A node that only serves its probation must not keep a sick one from being set aside.
     Set<NodeName> accused = Maps.filterValues(peers, PeerHealth::isAccused).keySet();
     if (accused.size() > 1 && !jury.leavesMajorities(accused)) {
       peers.values().forEach(peer -> peer.pardon(now));
     }
-    Maps.filterValues(peers, PeerHealth::takesPart)
-        .forEach((name, peer) -> seen.put(name, peer.symptoms()));
+    peers.forEach((name, peer) -> seen.put(name, peer.symptoms()));
     seen.values().removeIf(Set::isEmpty);
     var answering = Promptness.answering(peers.values(), diagnosis.aside(), now);
     var spared = new TreeSet<>(seen.keySet());
@@ -241,7 +238,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   private long ofMostJudges(ToLongFunction<PeerHealth> measure) {
     return jury.judges().stream()
         .map(peers::get)
-        .filter(peer -> peer != null && peer.isUp() && peer.takesPart())
+        .filter(peer -> peer != null && peer.isUp())
         .mapToLong(measure)
         .sorted()
         .skip(jury.majority() - 2L)

@@ -82,7 +82,7 @@ record Jury(Set<NodeName> judges, Set<NodeName> voters, Set<NodeName> nodes, Set
     return new Diagnosis(sick, aside, Set.of(), aside, spared);
   }
 
-  /** Needs all accusers, because one of an earlier release excludes the node in any case. */
+  /** Needs all accusers. */
   private static boolean isSpared(NodeName node, List<Opinion> opinions) {
     return opinions.stream().allMatch(it -> !it.accuses(node) || it.spared().contains(node));
   }

@@ -3,7 +3,6 @@ package io.roster.node.health.internal.protocol;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
-import io.roster.net.wire.ClusterFeature;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -138,9 +137,7 @@ final class PeerHealth {
   void onReply(long took, long now) {
     distance = Math.min(distance, took);
     promptness.waited(control.waited(now), now);
-    boolean needsNoStore =
-        !hasStore && ClusterFeature.OPTIONAL_HAZELCAST.isIn(member.metadata().protocols().newest());
-    if (needsNoStore || (member.metadata().arbiterReady() && !awaitsStore)) {
+    if (!hasStore || (member.metadata().arbiterReady() && !awaitsStore)) {
       warmAt = Math.min(warmAt, now + times.slow());
     }
   }
@@ -162,10 +159,6 @@ final class PeerHealth {
 
   private boolean isAlive() {
     return member.state() == MemberState.ALIVE;
-  }
-
-  boolean takesPart() {
-    return ClusterFeature.HEALTH_PROBES.isIn(member.metadata().protocols().newest());
   }
 
   /** Whether it has been dead for too long to be flapping. */

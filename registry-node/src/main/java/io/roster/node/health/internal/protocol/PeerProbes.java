@@ -17,9 +17,6 @@ record PeerProbes(HealthSettings times, Consumer<HealthEffect> effects) {
 
   /** Sends those that are due. */
   void send(PeerHealth peer, boolean isClose, Opinion opinion, int peers, long now) {
-    if (!peer.takesPart()) {
-      return;
-    }
     // Also to a dead peer, so that its silence is measured.
     if (peer.control.isDue(now, 0)) {
       ping(peer, ProbePath.CONTROL, padding(peer, peers, now), opinion, now);

@@ -33,7 +33,7 @@ final class LocalVoter {
   private final Consumer<LogMessage> announcer;
   private final LogInbox inbox;
 
-  /** Release cad23193 leaves only its log to tell that this node has a seat. */
+  /** In a folder that release 6 has written, only the log tells that this node has a seat. */
   private final boolean hasLog;
 
   private volatile Optional<LogVoter> running = Optional.empty();

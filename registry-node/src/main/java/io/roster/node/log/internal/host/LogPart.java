@@ -12,7 +12,6 @@ import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.LogState;
 import io.roster.node.log.internal.LogStatus;
@@ -264,8 +263,7 @@ public final class LogPart {
       case Seen seen -> known.heard(seen);
       case Status status -> {
         known.heard(from.name(), status);
-        if (known.seen().isNewerThan(status.seen())
-            && ClusterFeature.LIST_OF_VOTERS.isIn(transport.protocol(from.name()))) {
+        if (known.seen().isNewerThan(status.seen())) {
           send(from.name(), known.seen());
         }
         enqueue(from, message, bytes);
@@ -302,7 +300,7 @@ public final class LogPart {
   private void send(NodeName to, LogMessage message) {
     if (to.equals(context.self().name())) {
       deliver(context.self(), message, message instanceof Batch batch ? batch.bytes() : 0);
-    } else if (message instanceof Ping && VoterFrame.isReadBy(to, transport)) {
+    } else if (message instanceof Ping) {
       // It shares a packet with the status that follows.
       var _ = transport.sendWithNext(to, new Frame(Feature.NAMES, LogCodec.encode(message)));
     } else {
@@ -311,8 +309,7 @@ public final class LogPart {
   }
 
   private void transmit(NodeName to, ByteString bytes) {
-    if (VoterFrame.isReadBy(to, transport)
-        && (bytes.size() < LARGE_BYTES || transport.fill(to, Lane.control()) < FILL_MAX)) {
+    if (bytes.size() < LARGE_BYTES || transport.fill(to, Lane.control()) < FILL_MAX) {
       var _ = transport.sendAtOnce(to, new Frame(Feature.NAMES, bytes));
     }
   }

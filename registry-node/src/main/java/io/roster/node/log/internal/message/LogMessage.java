@@ -33,7 +33,7 @@ public sealed interface LogMessage {
    * @param givesWay whether it would rather not lead
    * @param isUsed whether its copy has had a batch
    * @param refusal why its state refuses commands for now
-   * @param digests its latest ones. Voters of release cad23193 send none
+   * @param digests its latest ones
    * @param hasDiverged whether it has stopped because the majority has another state
    * @param hasDoubt whether its log may have a successor. {@code refusal} then has the reason
    */
@@ -87,10 +87,7 @@ public sealed interface LogMessage {
     }
   }
 
-  /**
-   * A log with its committed seats. Any node sends it to a voter whose status shows older ones, if
-   * that has {@code ClusterFeature.LIST_OF_VOTERS}.
-   */
+  /** A log with its committed seats. Any node sends it to a voter whose status shows older ones. */
   record Seen(Lineage lineage, Seats seats) implements LogMessage {
     public static final Seen NONE = new Seen(Lineage.NONE, Seats.NONE);
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The members of Raft since the entry at {@code index}. It is also the operation of that entry.
  *
  * @param newcomers the learners that have never voted. The others replace a lost disk, and their
- *     names stay in the list meanwhile. Release cad23193 drops this component
+ *     names stay in the list meanwhile. Entries that release 6 has stored lack this component
  */
 public record Seats(
     long index, List<VoterId> voting, List<VoterId> learners, List<NodeName> newcomers)

@@ -156,13 +156,11 @@ public final class NameBudget implements ClaimTable.Observer {
     findSmallest();
   }
 
-  /** A node repeats its limit each second. Older releases have none, and give zero. */
+  /** A node repeats its limit each second. */
   public void onLimit(NodeName node, long bytes) {
-    if (bytes > 0) {
-      Limit before = announced.put(node, new Limit(node, bytes, ticker.nowNanos()));
-      if (before == null || before.bytes != bytes) {
-        findSmallest();
-      }
+    Limit before = announced.put(node, new Limit(node, bytes, ticker.nowNanos()));
+    if (before == null || before.bytes != bytes) {
+      findSmallest();
     }
   }
 

@@ -48,8 +48,7 @@ public final class LineHost {
   }
 
   public void start() {
-    Consumer<NodeId> linkUp =
-        peer -> send(new LineInput.LinkUp(peer, transport.protocol(peer.name())));
+    Consumer<NodeId> linkUp = peer -> send(new LineInput.LinkUp(peer));
     transport.onLinks(
         Transport.LinkListener.of(linkUp, peer -> send(new LineInput.LinkDown(peer))));
     transport.peers().forEach(linkUp);
@@ -66,11 +65,6 @@ public final class LineHost {
       host.handle(new LineInput.Changed(name));
     }
     return hasLine;
-  }
-
-  /** Whether there may be waiters that are in no line. */
-  public boolean hasOlderPeers() {
-    return machine.hasOlderPeers();
   }
 
   /** Adds a process or thread, and returns its id. {@code onTurn} must not block. */

@@ -36,7 +36,7 @@ public sealed interface LineInput {
 
   record Received(NodeId from, NamesMessage.Waiters news) implements LineInput {}
 
-  record LinkUp(NodeId peer, int protocol) implements LineInput {}
+  record LinkUp(NodeId peer) implements LineInput {}
 
   record LinkDown(NodeId peer) implements LineInput {}
 

@@ -3,12 +3,10 @@ package io.roster.node.names.internal.turns;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.Doubling;
-import io.roster.net.wire.ClusterFeature;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The linked nodes, and whose waiters this node lets go first.
@@ -26,7 +24,6 @@ final class LinePeers {
   private static final long PARDON_NANOS = 4 * FIRST_PENALTY_NANOS;
 
   private final Map<NodeId, Peer> current = new LinkedHashMap<>();
-  private final Set<NodeId> older = ConcurrentHashMap.newKeySet();
   private Set<NodeName> aside = Set.of();
 
   private static final class Peer {
@@ -35,16 +32,11 @@ final class LinePeers {
     long heededNanos = Long.MIN_VALUE;
   }
 
-  void linkUp(NodeId node, int protocol) {
-    if (!ClusterFeature.WAITING_LINES.isIn(protocol)) {
-      older.add(node);
-    } else {
-      current.putIfAbsent(node, new Peer());
-    }
+  void linkUp(NodeId node) {
+    current.putIfAbsent(node, new Peer());
   }
 
   void linkDown(NodeId node) {
-    older.remove(node);
     current.remove(node);
   }
 
@@ -53,14 +45,8 @@ final class LinePeers {
     aside = nodes;
   }
 
-  /** Those that announce their waiters. */
   Set<NodeId> current() {
     return current.keySet();
-  }
-
-  /** The others. Any thread may read it. */
-  Set<NodeId> older() {
-    return older;
   }
 
   boolean isAside(NodeId node) {

@@ -37,12 +37,6 @@ final class WaitingLine {
   /** Before this time, no local waiter gets a turn. */
   long holdNanos = Long.MIN_VALUE;
 
-  /** From this time on, older nodes get their next head start. */
-  long headStartNanos = Long.MIN_VALUE;
-
-  /** How many more of the recent owners were on older nodes than on others. */
-  int leadOfOlder;
-
   /** The turns that this node has given since the owner changed. */
   int turns;
 

@@ -42,15 +42,9 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
 
   private static final long RETRY_NANOS = 1_000_000L;
 
-  /** The waiters of older nodes are in no line, and would lose each race against a nearer one. */
-  private static final long HEAD_START_NANOS = 50_000_000L;
-
-  private static final long HEAD_START_GAP_NANOS = 5 * HEAD_START_NANOS;
-
   /** A peer needs a departure only when the name is free, so it can travel with the release. */
   private static final long DEPARTURE_NANOS = 20_000_000L;
 
-  private static final int LEAD_MAX = 16;
   private static final int BATCH_MAX = 100;
 
   private final NodeId self;
@@ -94,11 +88,6 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     this.table = table;
   }
 
-  /** Whether a linked node has a release without lines. Thread-safe. */
-  boolean hasOlderPeers() {
-    return !peers.older().isEmpty();
-  }
-
   /** Whether any process or thread may return to a place. Thread-safe. */
   boolean keepsPlaces() {
     return !kept.isEmpty();
@@ -118,10 +107,10 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
       case LineInput.Releasing(ProcessName name) ->
           table.nodeOfNextLease(name).ifPresent(next -> announceRelease(name, next));
       case LineInput.Received(NodeId from, Waiters news) -> receive(from, news);
-      case LineInput.LinkUp(NodeId peer, int protocol) -> {
+      case LineInput.LinkUp(NodeId peer) -> {
         flush();
-        peers.linkUp(peer, protocol);
-        if (peers.current().contains(peer) && !waiters.isEmpty()) {
+        peers.linkUp(peer);
+        if (!waiters.isEmpty()) {
           sendAll(peer);
         }
       }
@@ -232,20 +221,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     line.offeredNanos = NEVER;
     line.holdNanos = Long.MIN_VALUE;
     line.turns = 0;
-    if (hasOlderPeers() && owner.isEmpty()) {
-      shareWithOlder(line);
-    }
     touched.add(line);
-  }
-
-  /** An older node tends to keep a name among its own waiters, so the line catches up first. */
-  private void shareWithOlder(WaitingLine line) {
-    boolean wasOlder = peers.older().contains(line.lastOwner.node());
-    line.leadOfOlder = Math.clamp(line.leadOfOlder + (wasOlder ? 1L : -1L), 0, LEAD_MAX);
-    if (line.leadOfOlder == 0 && nowNanos >= line.headStartNanos) {
-      line.holdNanos = nowNanos + HEAD_START_NANOS;
-      line.headStartNanos = nowNanos + HEAD_START_GAP_NANOS;
-    }
   }
 
   private void receive(NodeId from, Waiters news) {

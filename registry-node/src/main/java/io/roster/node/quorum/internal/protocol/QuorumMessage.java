@@ -14,8 +14,7 @@ public sealed interface QuorumMessage {
    *
    * @param round the time of sending, on the sender's clock
    * @param extensions see {@link TenureTiming#EXTENSION}
-   * @param voters the list by which the sender counts. Empty from release cad23193, which counts by
-   *     that of its {@link Hello}
+   * @param voters the list by which the sender counts
    */
   record Renew(long round, int extensions, Set<NodeName> voters) implements QuorumMessage {}
 

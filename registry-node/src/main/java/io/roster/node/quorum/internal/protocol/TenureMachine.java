@@ -1,13 +1,11 @@
 package io.roster.node.quorum.internal.protocol;
 
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.SharedTicks;
 import io.roster.core.machine.Machine;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,9 +46,6 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
 
   /** The linked nodes, and after how many more digests each counts as disagreeing. */
   private final Map<NodeId, Long> linked = new LinkedHashMap<>();
-
-  /** What the linked nodes wish for. */
-  private final Map<NodeId, Set<NodeName>> wishes = new HashMap<>();
 
   private final List<TenureEffect> effects = new ArrayList<>();
   private SortedSet<NodeName> voters;
@@ -102,7 +97,6 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
       }
       case TenureInput.LinkDown(var peer) -> {
         linked.remove(peer);
-        wishes.remove(peer);
       }
       case TenureInput.Received(var from, var message) -> receive(from, message, nowNanos);
       case TenureInput.PlainDigest(var from) ->
@@ -145,19 +139,6 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     }
   }
 
-  /**
-   * A voter that knows a newer list stops the polls with an older one. A node of release cad23193
-   * counts by its wish, which is safe while its majorities overlap those of the list.
-   */
-  private boolean countsRightly(NodeId node, QuorumMessage.Renew request) {
-    if (!request.voters().isEmpty()) {
-      return request.voters().equals(voters);
-    }
-    Set<NodeName> theirs = wishes.getOrDefault(node, Set.of());
-    return Grants.majorityOf(theirs) + Grants.majorityOf(voters) > Sets.union(theirs, voters).size()
-        || theirs.isEmpty();
-  }
-
   private void renew(long nowNanos) {
     grants.open(nowNanos);
     var request = new QuorumMessage.Renew(nowNanos, extensions, voters);
@@ -185,12 +166,10 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
 
   private void receive(NodeId from, QuorumMessage message, long nowNanos) {
     switch (message) {
-      case QuorumMessage.Hello(var theirs) -> {
-        if (linked.replace(from, theirs.equals(wish) ? Long.MAX_VALUE : 0) != null) {
-          wishes.put(from, theirs);
-        }
-      }
-      case QuorumMessage.Renew request when !countsRightly(from, request) -> {}
+      case QuorumMessage.Hello(var theirs) ->
+          linked.replace(from, theirs.equals(wish) ? Long.MAX_VALUE : 0);
+      // A voter that knows a newer list stops the polls with an older one.
+      case QuorumMessage.Renew request when !request.voters().equals(voters) -> {}
       case QuorumMessage.Renew request ->
           voter.grant(from, request, nowNanos).ifPresent(grant -> send(from, grant, nowNanos));
       case QuorumMessage.Grant grant -> {

@@ -18,7 +18,6 @@ import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.LeaseEngine;
@@ -64,7 +63,6 @@ public final class Handover implements NameEngine {
   private final Tenure configured;
   private final long startNanos;
   private final PeerStages peers = new PeerStages();
-  private final CompletableFuture<String> refusal = new CompletableFuture<>();
   private volatile HandoverStage stage;
   private volatile Transport.FrameListener frames = (_, _) -> {};
   private volatile @Nullable LogSide side;
@@ -145,9 +143,7 @@ public final class Handover implements NameEngine {
   }
 
   private void receive(NodeId from, Frame frame) {
-    if (ReleasedPeers.isQuorumFrame(frame.payload())) {
-      context.part.execute(() -> metOlder(from));
-    } else if (VoterFrame.HANDOVER.matches(frame.payload())) {
+    if (VoterFrame.HANDOVER.matches(frame.payload())) {
       try {
         HandoverCodec.Progress progress = HandoverCodec.decode(frame.payload());
         context.part.execute(() -> heard(from, progress));
@@ -156,21 +152,6 @@ public final class Handover implements NameEngine {
       }
     } else {
       frames.onFrame(from, frame);
-    }
-  }
-
-  /** One forgotten node must not stop a cluster that already works. */
-  private void metOlder(NodeId peer) {
-    if (configured.isEnabled() && stage != ON_LOG) {
-      peers.older.add(peer);
-      if (!hasEverHeld && configured.voters().contains(peer.name())) {
-        refusal.complete(
-            "voter "
-                + peer.name()
-                + " has an older release, which keeps no log. To upgrade a cluster with voters, run roster"
-                + " export --freeze if it has the memory store, stop all nodes, wait for the longest time to"
-                + " live in use, start the new version, and run roster import");
-      }
     }
   }
 
@@ -275,7 +256,7 @@ public final class Handover implements NameEngine {
   private void metDefaultMode(NodeId peer) {
     if (stage == ON_LOG) {
       announce(peer);
-    } else if (stage == EMPTY && !peers.older.contains(peer)) {
+    } else if (stage == EMPTY) {
       hasMetDefaultMode = true;
       review();
     }
@@ -405,7 +386,7 @@ public final class Handover implements NameEngine {
   }
 
   private void announce(NodeId to) {
-    if (side != null && VoterFrame.isReadBy(to.name(), context.transport)) {
+    if (side != null) {
       ByteString bytes =
           HandoverCodec.encode(new HandoverCodec.Progress(stage, side.tenure.voters()));
       var _ = context.transport.send(to.name(), Lane.control(), new Frame(Feature.NAMES, bytes));
@@ -479,10 +460,5 @@ public final class Handover implements NameEngine {
     return configured.isEnabled()
         ? log.registry.leave()
         : log.tenure.leave().thenCompose(_ -> log.registry.leave());
-  }
-
-  /** Completes with the reason if this node must stop. */
-  public CompletableFuture<String> refusal() {
-    return refusal.copy();
   }
 }

@@ -17,9 +17,6 @@ final class PeerStages {
   final Set<NodeId> members = new HashSet<>();
   final Set<NodeId> linked = new HashSet<>();
 
-  /** They have voters and an older release, so they never hold this quorum. */
-  final Set<NodeId> older = new HashSet<>();
-
   private final Map<NodeId, HandoverStage> stages = new HashMap<>();
 
   void heard(NodeId peer, HandoverStage stage) {
@@ -29,7 +26,6 @@ final class PeerStages {
   /** A node that is cut off counts until its owners have ended. */
   void forgetGone(Predicate<NodeId> mayHold) {
     stages.keySet().removeIf(it -> !linked.contains(it) && !mayHold.test(it));
-    older.removeIf(it -> !linked.contains(it) && !members.contains(it));
   }
 
   boolean allHaveVoters() {
@@ -41,7 +37,7 @@ final class PeerStages {
   }
 
   private boolean areHeard(Set<NodeId> nodes) {
-    return nodes.stream().allMatch(it -> stages.containsKey(it) || older.contains(it));
+    return stages.keySet().containsAll(nodes);
   }
 
   /** For an empty node. A busy importer's log can arrive before its stage. */

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.wire.ClusterFeature;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Map;
@@ -194,8 +193,7 @@ class HealthMachineTest {
       cluster.cut(2, 2_000);
       cluster.heal(2);
     }
-    cluster.startsWith(
-        2, JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since()).withArbiterReady(false));
+    cluster.startsWith(2, JudgedCluster.READY.withArbiterReady(false));
     cluster.afflict(2, SLOW);
     cluster.run(20_000);
 
@@ -224,8 +222,7 @@ class HealthMachineTest {
   }
 
   private NodeMetadata startWithoutHazelcast(int node) {
-    var metadata =
-        JudgedCluster.metadata(ClusterFeature.OPTIONAL_HAZELCAST.since()).withoutArbiter();
+    var metadata = JudgedCluster.READY.withoutArbiter();
     cluster.storeOutcome = HealthInput.Outcome.SKIPPED;
     cluster.startsWith(node, metadata);
     cluster.run(4_000);
@@ -236,7 +233,7 @@ class HealthMachineTest {
   void a_node_has_thirty_seconds_to_open_its_links() {
     cluster.afflict(2, (_, _, _, _) -> NEVER);
     cluster.run(10);
-    cluster.startsWith(2, JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since()));
+    cluster.startsWith(2, JudgedCluster.READY);
     cluster.run(29_000);
     assertThat(cluster.everSick).isEmpty();
 
@@ -280,16 +277,11 @@ class HealthMachineTest {
     assertThat(cluster.at(2).aside()).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void beside_an_old_node_or_one_that_objects_a_sick_node_is_only_reported(boolean isOld) {
+  @Test
+  void beside_a_node_that_objects_a_sick_node_is_only_reported() {
     cluster = new JudgedCluster(5, 3, 1);
-    if (isOld) {
-      cluster.startsWith(4, JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since() - 1));
-    } else {
-      cluster.restart(4, false);
-    }
-    cluster.network = (a, b, _, _) -> isOld && a == 4 ? NEVER : a == 2 || b == 2 ? 150 : 1;
+    cluster.restart(4, false);
+    cluster.network = (a, b, _, _) -> a == 2 || b == 2 ? 150 : 1;
     cluster.run(10_000);
 
     assertThat(cluster.at(3).lines()).containsExactly("n102 is sick: slow replies");
@@ -415,7 +407,7 @@ class HealthMachineTest {
 
   @Test
   void the_founder_is_not_judged_while_its_judges_still_join_it() {
-    var ready = JudgedCluster.metadata(ClusterFeature.HEALTH_PROBES.since());
+    var ready = JudgedCluster.READY;
     cluster.storeOutcome = HealthInput.Outcome.SKIPPED;
     cluster.run(1_000);
     cluster.startsWith(0, ready.withArbiterReady(false));

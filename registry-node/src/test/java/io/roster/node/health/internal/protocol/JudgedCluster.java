@@ -5,8 +5,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.net.membership.ProtocolVersions;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.health.internal.protocol.HealthInput.Outcome;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,6 +22,10 @@ import java.util.stream.IntStream;
 
 /** Health machines on a model of TCP, with gossip played by the test. Times are milliseconds. */
 final class JudgedCluster {
+  static final NodeMetadata READY =
+      NodeMetadata.PLAIN
+          .withArbiterReady(true)
+          .withArbiter(InetSocketAddress.createUnresolved("localhost", 1));
 
   static final long NEVER = 1_000_000_000;
   private static final long MILLI = 1_000_000;
@@ -155,20 +157,11 @@ final class JudgedCluster {
 
   private void eachOther(int node, MemberState state) {
     gossip(node, state);
-    others(node)
-        .forEach(
-            it ->
-                input(node, 0, change(it, state, metadata(ClusterFeature.HEALTH_PROBES.since()))));
-  }
-
-  static NodeMetadata metadata(int protocol) {
-    return NodeMetadata.PLAIN
-        .withArbiterReady(true)
-        .withProtocols(new ProtocolVersions(1, protocol));
+    others(node).forEach(it -> input(node, 0, change(it, state, READY)));
   }
 
   void gossip(int node, MemberState state) {
-    HealthInput change = change(node, state, metadata(ClusterFeature.HEALTH_PROBES.since()));
+    HealthInput change = change(node, state, READY);
     others(node).forEach(it -> input(it, 0, change));
   }
 

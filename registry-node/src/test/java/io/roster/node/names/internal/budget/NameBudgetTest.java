@@ -147,7 +147,6 @@ class NameBudgetTest {
 
   @Test
   void the_smallest_limit_counts_until_its_node_has_been_silent_for_a_minute() {
-    budget.onLimit(new NodeName("released"), 0);
     for (int i = 0; i < 3; i++) {
       budget.onLimit(new NodeName("small"), MIB);
       nowNanos += Duration.ofSeconds(59).toNanos();

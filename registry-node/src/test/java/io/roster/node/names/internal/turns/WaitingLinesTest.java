@@ -37,7 +37,7 @@ class WaitingLinesTest {
 
   @BeforeEach
   void link() {
-    handle(new LineInput.LinkUp(PEER, 7));
+    handle(new LineInput.LinkUp(PEER));
   }
 
   @Test
@@ -141,33 +141,6 @@ class WaitingLinesTest {
     }
 
     assertThat(attempts).isBetween(10, 25);
-  }
-
-  @Test
-  void older_nodes_get_a_head_start_now_and_then() {
-    assertThat(round()).isZero();
-    handle(new LineInput.LinkUp(new NodeId(new NodeName("old"), 1), 6));
-    join(2); // the line lasts
-
-    assertThat(round()).isPositive();
-    assertThat(round()).isZero();
-    now += SECOND;
-    assertThat(round()).isPositive();
-  }
-
-  @Test
-  void older_nodes_get_no_head_start_until_the_line_has_had_as_many_turns() {
-    var old = new NodeId(new NodeName("old"), 1);
-    setOwner(Optional.of(new Pid(old, 1)));
-    handle(new LineInput.LinkUp(old, 6));
-    join(1);
-    setOwner(Optional.empty());
-    setOwner(Optional.of(new Pid(old, 2)));
-    handle(new LineInput.Missed(turns.remove()));
-
-    assertThat(round()).isZero();
-    assertThat(round()).isZero();
-    assertThat(round()).isPositive();
   }
 
   @Test

@@ -57,21 +57,6 @@ class TenureMachineTest {
   }
 
   @Test
-  void a_released_node_gets_grants_while_its_majorities_overlap_those_of_the_list() {
-    machine = new TenureMachine(A, VOTERS, 0);
-    var _ = tick(TenureTiming.EXPIRY);
-    var _ = machine.handle(new TenureInput.LinkUp(OTHER), nowNanos);
-    sent.clear();
-
-    receive(OTHER, new QuorumMessage.Hello(Set.of(A.name())));
-    receive(OTHER, new QuorumMessage.Renew(1, 0, Set.of()));
-    receive(OTHER, new QuorumMessage.Hello(Set.of(A.name(), B.name())));
-    receive(OTHER, new QuorumMessage.Renew(2, 0, Set.of()));
-
-    assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER)));
-  }
-
-  @Test
   void a_tenure_runs_from_its_request_and_a_late_grant_does_not_count() {
     long first = tick(Duration.ZERO);
     grant(A, first);
