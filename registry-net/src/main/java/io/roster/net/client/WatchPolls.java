@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  */
 final class WatchPolls {
   /** Ends the poll in a {@link PlannedMove}, after which the next node lags in nothing. */
-  static final RegistryReply MOVED = new RegistryReply.Elsewhere(Optional.empty());
+  static final RegistryReply MOVED = new RegistryReply.Elsewhere();
 
   private static final RegistryReply END = new RegistryReply.Done();
 

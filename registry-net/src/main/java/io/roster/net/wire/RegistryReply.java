@@ -70,8 +70,8 @@ public sealed interface RegistryReply {
   /** The reply is {@code Changes}, or {@code Failed} if the watches have ended. */
   record OfWatch(List<Long> watches, RegistryReply reply) {}
 
-  /** Between nodes: the receiver does not have the lease, and may know where it went. */
-  record Elsewhere(Optional<String> node) implements RegistryReply {}
+  /** Between nodes: the receiver cannot serve the lease now. */
+  record Elsewhere() implements RegistryReply {}
 
   record Failed(Problem problem, String detail) implements RegistryReply {
     private static final int DETAIL_CHARS_MAX = 4_000;

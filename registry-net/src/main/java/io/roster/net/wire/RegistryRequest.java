@@ -2,7 +2,6 @@ package io.roster.net.wire;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.roster.core.identity.Pid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -169,23 +168,4 @@ public sealed interface RegistryRequest {
 
   /** Replies {@code Done}, also if the lease does not own the name. */
   record Release(String lease, String name, boolean isLock, long generation) implements Change {}
-
-  /** Between nodes. Replies {@code Done} if the receiver has the lease. */
-  record Locate(String lease) implements OfLease {}
-
-  /** Between nodes: continues a lease of a leaving node. Replies {@code Opened}. */
-  record Adopt(
-      String lease,
-      Pid from,
-      long ttlMillis,
-      long remainingNanos,
-      long generation,
-      List<Holding> holdings)
-      implements OfLease {}
-
-  /** Between nodes. Replies {@code Done} when an adopted lease has all its names. */
-  record Settle(String lease) implements OfLease {}
-
-  /** A global name of a lease, and what it counts in the budget of an older node. */
-  record Holding(String name, long token, int bytes) {}
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.TypeCodec;
-import io.roster.net.wire.RegistryRequest.OfLease;
 
 /**
  * Encodes the registry's requests, replies and log like the messages of users. So a record keeps
@@ -15,21 +14,9 @@ public final class RegistryWire<T> {
   public static final RegistryWire<RegistryRequest> REQUESTS =
       new RegistryWire<>(RegistryRequest.class);
   public static final RegistryWire<RegistryReply> REPLIES = new RegistryWire<>(RegistryReply.class);
-  public static final RegistryWire<BetweenNodes> NODES = new RegistryWire<>(BetweenNodes.class);
 
   private final Class<T> type;
   private final TypeCodec codec;
-
-  /** A frame of the feature {@code CLIENT} on a link between nodes. */
-  public sealed interface BetweenNodes {}
-
-  public record Forwarded(long id, OfLease request) implements BetweenNodes {}
-
-  public record Returned(long id, RegistryReply reply) implements BetweenNodes {}
-
-  /** A batch of the protocol that replicates leases. */
-  @SuppressWarnings("ArrayRecordComponent") // it is only encoded and decoded
-  public record Replicated(byte[] batch) implements BetweenNodes {}
 
   public RegistryWire(Class<T> type) {
     this(type, TYPES);

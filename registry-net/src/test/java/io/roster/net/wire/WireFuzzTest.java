@@ -153,14 +153,11 @@ class WireFuzzTest {
             new RegistryRequest.FindCurrent("x"),
             new RegistryRequest.Poll(1, "x", true, RegistryRequest.AfterSnapshot.FOLLOW)));
     fuzz(
-        RegistryWire.NODES,
+        RegistryWire.REPLIES,
         Stream.of(
-            new RegistryWire.Forwarded(1, acquire),
-            new RegistryWire.Returned(1, new RegistryReply.Found(Optional.of(entry))),
-            new RegistryWire.Returned(
-                1, new RegistryReply.Renewed(List.of(new RegistryReply.Pending()))),
-            new RegistryWire.Returned(
-                1, new RegistryReply.Changes(List.of(entry), List.of("y"), true))));
+            new RegistryReply.Found(Optional.of(entry)),
+            new RegistryReply.Renewed(List.of(new RegistryReply.Pending())),
+            new RegistryReply.Changes(List.of(entry), List.of("y"), true)));
   }
 
   private static <T> void fuzz(RegistryWire<T> wire, Stream<T> samples) {

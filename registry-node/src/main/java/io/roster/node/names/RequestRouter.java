@@ -1,6 +1,5 @@
 package io.roster.node.names;
 
-import static io.roster.net.wire.ClusterFeature.METADATA_UPDATES;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.roster.core.identity.NodeId;
@@ -47,7 +46,6 @@ final class RequestRouter {
   final PendingRequests<NodeId, Registration> registrations = new PendingRequests<>();
   final PendingRequests<NodeId, Boolean> removals = new PendingRequests<>();
 
-  private final NamesContext context;
   private final ProcessSystem system;
   private final NodeId self;
   private final Part part;
@@ -67,7 +65,6 @@ final class RequestRouter {
       PeerMessages peers,
       OwnerExits exits,
       NamesOptions options) {
-    this.context = context;
     this.engine = engine;
     this.peers = peers;
     this.exits = exits;
@@ -130,12 +127,10 @@ final class RequestRouter {
       return completedFuture(
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
     }
-    Optional<String> obstacle =
-        mode instanceof Mode.Update ? obstacleToUpdate(name) : Optional.empty();
-    if (obstacle.isPresent()) {
-      return completedFuture(new Registration.Refused(name, obstacle.get()));
-    }
     Optional<Pid> worker = replica.worker(name);
+    if (mode instanceof Mode.Update && worker.isPresent() && !replica.isRegistered(name)) {
+      return completedFuture(new Registration.Refused(name, "it is the name of a worker"));
+    }
     if (worker.isPresent() && !(mode instanceof Mode.Replace) && !replica.isRegistered(name)) {
       return completedFuture(
           worker.get().equals(pid)
@@ -181,21 +176,6 @@ final class RequestRouter {
     boolean hasExited =
         owner.node().equals(self) ? !system.isAlive(owner) : replica.hasExited(name.value(), owner);
     return hasExited && replica.whereis(name).isEmpty();
-  }
-
-  private Optional<String> obstacleToUpdate(ProcessName name) {
-    if (!replica.isRegistered(name) && replica.worker(name).isPresent()) {
-      return Optional.of("it is the name of a worker");
-    }
-    return context.membership.members().stream()
-        .filter(it -> it.isUp() && !METADATA_UPDATES.isIn(it.metadata().protocols().newest()))
-        .map(it -> it.id().name())
-        .filter(
-            node ->
-                !node.equals(self.name())
-                    && !METADATA_UPDATES.isIn(context.transport.protocol(node)))
-        .findFirst()
-        .map(node -> Mode.Update.UNSUPPORTED + ": node " + node + " has an older release");
   }
 
   private CompletableFuture<Registration> registerRemotely(

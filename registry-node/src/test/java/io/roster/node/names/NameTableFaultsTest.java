@@ -3,13 +3,9 @@ package io.roster.node.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.reflect.Reflection;
-import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
-import io.roster.core.process.ProcessSystem;
 import io.roster.junit.internal.InMemoryNameStore;
-import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.names.NamesCluster.NamesNode;
 import io.roster.node.names.internal.NameStore;
@@ -105,44 +101,6 @@ class NameTableFaultsTest {
 
       assertThat(visible).succeedsWithin(TIMEOUT).isEqualTo(false);
     }
-  }
-
-  @Test
-  void an_update_is_refused_until_the_last_older_member_has_gone() {
-    try (var mixed = new InMemoryCluster()) {
-      var old = mixed.start("old", 1);
-      var node = mixed.start("new", 1);
-      Transport links =
-          Reflection.newProxy(
-              Transport.class,
-              (_, method, arguments) ->
-                  method.getName().equals("protocol")
-                      ? 5
-                      : method.invoke(node.transport(), arguments));
-      try (var system = ProcessSystem.builder(node.id()).build();
-          var names =
-              GlobalNames.start(
-                  system, links, node.membership(), new InMemoryNameStore(), OPTIONS)) {
-        mixed.awaitDelivery();
-        Pid pid = new NamesNode(node, system, names).spawn();
-        names.register("joe", pid);
-        assertRefused(
-            names.updateMetadata("joe", pid, Map.of("status", "away")),
-            "node old has an older release");
-
-        mixed.crash(old);
-        mixed.awaitDelivery();
-
-        assertThat(names.updateMetadata("joe", pid, Map.of("status", "away")))
-            .isInstanceOf(Registration.Registered.class);
-      }
-    }
-  }
-
-  private static void assertRefused(Registration outcome, String why) {
-    assertThat(outcome)
-        .isInstanceOfSatisfying(
-            Registration.Refused.class, it -> assertThat(it.detail()).contains(why));
   }
 
   private void eventually(org.awaitility.core.ThrowingRunnable assertion) {

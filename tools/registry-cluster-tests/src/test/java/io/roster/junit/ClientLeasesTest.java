@@ -25,7 +25,6 @@ import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.ClientRegistrySession;
@@ -452,9 +451,7 @@ class ClientLeasesTest {
             new Acquire(lease, "x", false, Map.of("k", "\ud800"), 0, 0),
             "surrogates",
             new Acquire(lease, "x", false, Map.of("k", "v".repeat(1024)), 0, 0),
-            "1024",
-            new Settle(lease),
-            "only nodes")
+            "1024")
         .forEach((request, text) -> assertFailed(ask("b", request), Problem.INVALID, text));
     assertFailed(result(on("a").open(999)), Problem.INVALID, "1 s to 1 h");
     for (String id : List.of("", "0".repeat(32) + "a", "\ud800".repeat(32) + "a", lease + "x")) {

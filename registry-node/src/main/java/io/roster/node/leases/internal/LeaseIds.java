@@ -5,8 +5,8 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /**
- * Makes the ids of leases: a random secret, and the name of the first host, where a node of an
- * older release looks for the lease. Thread-safe.
+ * Makes the ids of leases: a random secret, and the name of the first host. Every node refuses an
+ * id of another form. Thread-safe.
  */
 final class LeaseIds {
   private static final int SECRET_BYTES = 16;

@@ -18,18 +18,15 @@ import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
-import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Acquire;
-import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.leases.internal.message.LeaseBatch;
@@ -280,7 +277,7 @@ final class LeasePart {
 
   private void receive(NodeId from, Frame frame) {
     try {
-      queue(LeaseCodec.decode(from, frame.payload()));
+      queue(new ClientLeaseInput.Received(from, LeaseCodec.decode(frame.payload())));
     } catch (WireException e) {
       LOG.warn("node {}: {}", from, e.getMessage());
     }
@@ -291,16 +288,6 @@ final class LeasePart {
       case ClientLeaseEffect.Reply(long ticket, RegistryReply reply) ->
           pending.complete(ticket, reply);
       case ClientLeaseEffect.Send(NodeId to, LeaseBatch batch) -> send(to, batch);
-      case ClientLeaseEffect.SendToOld(NodeId to, var message) -> {
-        // Without a window, a flood of changes must not delay the other control frames.
-        Lane lane =
-            message instanceof RegistryWire.Forwarded(_, Change change)
-                ? Lane.data(change.lease().hashCode())
-                : Lane.control();
-        var _ =
-            transport.send(
-                to.name(), lane, new Frame(Feature.CLIENT, RegistryWire.NODES.encode(message)));
-      }
       case ClientLeaseEffect.ToNames(NamesInput input) -> table.send(input);
       case ClientLeaseEffect.Register(long ticket, var name, Pid process, var metadata, var mode) ->
           table.register(

@@ -7,15 +7,12 @@ import com.google.common.base.Utf8;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.internal.input.MetadataLimit;
 import io.roster.net.wire.RegistryRequest.Acquire;
-import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Change;
-import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.claim.Claim;
 import java.util.function.Predicate;
@@ -58,8 +55,6 @@ final class RegistryInput {
       case Release release -> globalName(release);
       case Audit audit -> audit.names().forEach(it -> LeasedName.of(it.name(), it.isLock()));
       case Renew _, Revoke _ -> {}
-      case Locate _, Adopt _, Settle _ ->
-          throw new IllegalArgumentException("only nodes can send this request");
     }
   }
 

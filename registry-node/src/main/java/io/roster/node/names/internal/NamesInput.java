@@ -91,11 +91,7 @@ public sealed interface NamesInput {
     record Transfer(Pid from) implements Mode {}
 
     /** Replaces the metadata if the process is the owner, and fails otherwise. */
-    record Update() implements Mode {
-      /** Begins the refusal while a member has an older release. */
-      public static final String UNSUPPORTED =
-          "metadata cannot change until all nodes are upgraded";
-    }
+    record Update() implements Mode {}
 
     /** Continues the tenure of a lease's reservation. Replaces only a retired process. */
     record Restore(Claim reservation) implements Mode {}

@@ -6,14 +6,11 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest.Acquire;
-import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Audit;
-import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -141,8 +138,6 @@ final class RaftLeases implements LeaseEngine {
                               .filter(_ -> parts.log().status().doubt().isEmpty())
                               .map(lease -> audit(it, lease))
                               .orElseGet(RegistryReply.Pending::new)));
-      case Locate _, Adopt _, Settle _ ->
-          throw new IllegalStateException("invariant: not from a holder");
     }
   }
 

@@ -10,7 +10,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryRequest.Renew;
-import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseBatch;
@@ -42,7 +41,6 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.NameVersions;
-import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,10 +66,11 @@ class LeaseFuzzTest {
                   "lost",
                   true,
                   3,
-                  Optional.of(new LeaseOrigin("l", "t", "::1", 4))),
+                  new LeaseOrigin("l", "t", "::1", 4)),
               new Grant(KEY, 1, NAME),
               new Head(
-                  new Copy(KEY, 10, TERM, List.of(VERSION), 1, "", true, 3, Optional.empty()), -7),
+                  new Copy(KEY, 10, TERM, List.of(VERSION), 1, "", true, 3, LeaseOrigin.UNKNOWN),
+                  -7),
               new Want(KEY, 1, NameVersions.of(List.of(VERSION))),
               new Piece(KEY, 1, List.of(NAME)),
               new Delivered(KEY, 1, NameVersions.of(List.of(VERSION)), Optional.empty()),
@@ -95,8 +94,7 @@ class LeaseFuzzTest {
   @Test
   void every_message_survives_its_encoding() throws WireException {
     for (LeaseBatch batch : SAMPLES) {
-      assertThat(LeaseCodec.decode(NODE, LeaseCodec.encode(batch)))
-          .isEqualTo(new ClientLeaseInput.Received(NODE, batch));
+      assertThat(LeaseCodec.decode(LeaseCodec.encode(batch))).isEqualTo(batch);
     }
   }
 
@@ -104,17 +102,8 @@ class LeaseFuzzTest {
   void messages_between_nodes() {
     Fuzz.codec(
         SAMPLES.stream().map(sample -> LeaseCodec.encode(sample).toByteArray()).toList(),
-        bytes -> LeaseCodec.decode(NODE, ByteString.copyFrom(bytes)),
-        LeaseFuzzTest::encode,
+        bytes -> LeaseCodec.decode(ByteString.copyFrom(bytes)),
+        batch -> LeaseCodec.encode(batch).toByteArray(),
         WireException.class);
-  }
-
-  private static byte[] encode(ClientLeaseInput input) {
-    return switch (input) {
-      case ClientLeaseInput.Received(_, LeaseBatch batch) -> LeaseCodec.encode(batch).toByteArray();
-      case ClientLeaseInput.ReceivedFromOld(_, var message) ->
-          RegistryWire.NODES.encode(message).toByteArray();
-      default -> throw new AssertionError(input);
-    };
   }
 }

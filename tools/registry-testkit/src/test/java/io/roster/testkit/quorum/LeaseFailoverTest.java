@@ -222,22 +222,6 @@ class LeaseFailoverTest {
     assertThat(holder.whyLost).contains("it lost " + NAME, "cut-off node");
   }
 
-  @Test
-  void a_lease_that_expires_on_its_way_from_an_older_node_does_not_delay_the_leave() {
-    cluster = new QuorumSim(simulation, 3, _ -> 0);
-    cluster.isStoreShared = true;
-    cluster.older.put(cluster.nodes.getFirst().id, SimCluster.WITHOUT_RECORDS);
-    simulation.runFor(Duration.ofSeconds(11));
-    openWithName(0, "dying");
-    simulation.runFor(TTL.minusMillis(500));
-    cluster.nodes.subList(1, 3).forEach(SimQuorumNode::stallNames);
-
-    var left = new CompletableFuture<Boolean>();
-    cluster.nodes.getFirst().clients.leave(() -> left.complete(true));
-
-    assertThat(simulation.runUntil("left", TTL, left::isDone)).isLessThan(Duration.ofSeconds(1));
-  }
-
   @ParameterizedTest(name = "with disks: {0}")
   @ValueSource(booleans = {false, true})
   void a_token_grows_across_a_stop_of_all_nodes(boolean hasDisks) {

@@ -83,10 +83,9 @@ class LeaseRecoveryTest {
     assertThat(script.cluster.sentBytes()).isLessThan(BYTES * 3 / 2);
   }
 
-  @ParameterizedTest(name = "beside link protocol {0}")
-  @ValueSource(ints = {SimCluster.WITHOUT_SKIPPING, SimCluster.CURRENT})
-  void an_expiry_sends_no_metadata(int protocol) {
-    script = new LeaseScript(0, protocol);
+  @Test
+  void an_expiry_sends_no_metadata() {
+    script = new LeaseScript(0);
     script.open(0, "large");
     fill(0, NAMES);
     script.run(90_000);

@@ -26,12 +26,7 @@ final class LeaseScript {
   final QuorumSim cluster;
 
   LeaseScript(int voters) {
-    this(voters, SimCluster.CURRENT);
-  }
-
-  LeaseScript(int voters, int protocolOfLastNode) {
     cluster = new QuorumSim(simulation, 3, _ -> voters);
-    cluster.older.put(cluster.nodes.getLast().id, protocolOfLastNode);
     cluster.isStoreShared = true;
     run(11_000);
   }

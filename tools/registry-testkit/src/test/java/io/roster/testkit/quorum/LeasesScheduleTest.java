@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -65,13 +64,6 @@ class LeasesScheduleTest {
     schedule.check(seed, LeasesScheduleTest::runOneByOne);
   }
 
-  /** The node handles an old renewal when it has links to all peers but the lease's host. */
-  @Test
-  void a_node_that_resumes_does_not_stand_in_for_a_lease_that_expired_in_its_pause() {
-    long seed = 1244;
-    oneByOne(seed).check(seed, LeasesScheduleTest::runOneByOne);
-  }
-
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {0, 2, 3})
   void holders_keep_their_leases_when_the_views_of_a_diverged_leader_are_replaced(long seed) {
@@ -79,7 +71,7 @@ class LeasesScheduleTest {
     var busy =
         new FaultSchedule<>(List.of(new FaultSchedule.Fault<>(Fault.BLAME, 35_000, 1, 0, 0)));
     var simulation = new Simulation(seed, false);
-    var run = new Run(simulation, busy, 0);
+    var run = new Run(simulation, busy);
     simulation.runFor(Duration.ofSeconds(2));
     int wrong = run.cluster.leader();
 
@@ -119,7 +111,7 @@ class LeasesScheduleTest {
   }
 
   private static void runOneByOne(Simulation simulation, FaultSchedule<Fault> schedule) {
-    var run = new Run(simulation, schedule, 0);
+    var run = new Run(simulation, schedule);
     run.checker.checkNoGaps(run::isHealthy);
     if (run.shape.voters > 0) {
       run.cluster.every(200, run.checker::checkNoFalseAbsence);
@@ -134,46 +126,21 @@ class LeasesScheduleTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void holders_never_overlap_with_a_quorum_and_every_heal_leaves_one_host(long seed) {
-    overlapping(seed, 0)
-        .check(seed, (simulation, schedule) -> runTogether(simulation, schedule, 0));
+    overlapping(seed).check(seed, LeasesScheduleTest::runTogether);
   }
 
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
-  void beside_nodes_without_records_every_heal_leaves_one_host(long seed) {
-    int old = 1 + Math.floorMod(seed, 2);
-    overlapping(seed, old)
-        .check(seed, (simulation, schedule) -> runTogether(simulation, schedule, old));
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
-  void an_upgrade_from_nodes_without_records_ends_no_lease(long seed) {
-    int old = 1 + Math.floorMod(seed, 3);
-    restarts(seed, old)
-        .check(
-            seed,
-            (simulation, schedule) -> {
-              var run = new Run(simulation, schedule, old);
-              schedule.run(simulation, run::inject);
-              run.finish();
-
-              run.checker.checkNoneLost();
-            });
-  }
-
-  private static FaultSchedule<Fault> overlapping(long seed, int old) {
+  private static FaultSchedule<Fault> overlapping(long seed) {
     var kinds = List.of(Fault.values());
     return FaultSchedule.random(
         new SplittableRandom(seed),
-        hasDisks(seed, old) ? kinds : kinds.subList(0, kinds.indexOf(Fault.STALL_VOTER)),
+        hasDisks(seed) ? kinds : kinds.subList(0, kinds.indexOf(Fault.STALL_VOTER)),
         Duration.ofSeconds(20),
         Duration.ofSeconds(5),
         Duration.ofMillis(FAULT_MILLIS_MAX));
   }
 
-  private static void runTogether(Simulation simulation, FaultSchedule<Fault> schedule, int old) {
-    var run = new Run(simulation, schedule, old);
+  private static void runTogether(Simulation simulation, FaultSchedule<Fault> schedule) {
+    var run = new Run(simulation, schedule);
     run.checker.isExclusive = run.shape.voters > 0;
     // Without disks, only a minority stops, and returns when it reaches the rest.
     var restarts = new ArrayList<Runnable>();
@@ -200,8 +167,8 @@ class LeasesScheduleTest {
     return SHAPES.get(Math.floorMod(seed, SHAPES.size()));
   }
 
-  private static boolean hasDisks(long seed, int old) {
-    return old == 0 && shape(seed).voters > 0 && seed % 7 != 0;
+  private static boolean hasDisks(long seed) {
+    return shape(seed).voters > 0 && seed % 7 != 0;
   }
 
   private static final class Run {
@@ -213,25 +180,19 @@ class LeasesScheduleTest {
     /** For each node, from when its lookups count again. */
     private final long[] healthyNanos;
 
-    /** The first {@code old} nodes keep no records until they restart. Then nobody votes. */
-    Run(Simulation simulation, FaultSchedule<Fault> schedule, int old) {
+    Run(Simulation simulation, FaultSchedule<Fault> schedule) {
       this.simulation = simulation;
       long seed = simulation.seed();
-      shape = old == 0 ? shape(seed) : new Shape(shape(seed).nodes, 0);
+      shape = shape(seed);
       cluster =
           new QuorumSim(
               simulation,
               shape.nodes,
               _ -> shape.voters,
               SimCluster.limitsOf(seed),
-              hasDisks(seed, old));
+              hasDisks(seed));
       cluster.failOnLoggedExceptions();
       cluster.isStoreShared = true;
-      cluster
-          .nodes
-          .subList(0, old)
-          .forEach(node -> cluster.older.put(node.id, SimCluster.WITHOUT_RECORDS));
-      cluster.mixReleases();
       checker = new LeaseChecker(cluster);
       checker.hasManyNames = cluster.random.nextBoolean();
       healthyNanos = new long[shape.nodes];

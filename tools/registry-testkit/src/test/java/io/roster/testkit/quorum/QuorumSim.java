@@ -90,11 +90,6 @@ final class QuorumSim extends SimCluster {
       routes[index][other].members.clear();
       routes[index][other].wasOpen = false;
       routes[other][index].wasOpen = false;
-      // A join brings all members at once, which matters where only a lease's host knows it.
-      if (other != index && older.containsValue(WITHOUT_RECORDS) && isOpen(index, other)) {
-        routes[index][other].members.add(nodes.get(other).id);
-        nodes.get(index).setMember(nodes.get(other).id, true);
-      }
     }
     updateRoutes();
   }

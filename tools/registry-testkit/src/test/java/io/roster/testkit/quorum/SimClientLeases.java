@@ -8,7 +8,6 @@ import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest.Renew;
-import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -136,15 +135,6 @@ final class SimClientLeases implements LeaseResources {
         var input = new ClientLeaseInput.Received(node.id, batch);
         cluster.send(
             node, to, () -> LeaseCodec.encode(batch).size(), peer -> peer.clients.send(input));
-      }
-      case ClientLeaseEffect.SendToOld(NodeId to, var message) -> {
-        cluster.simulation.note(() -> node.id + " to " + to + ": " + message);
-        var input = new ClientLeaseInput.ReceivedFromOld(node.id, message);
-        cluster.send(
-            node,
-            to,
-            () -> RegistryWire.NODES.encode(message).size(),
-            peer -> peer.clients.send(input));
       }
       case ClientLeaseEffect.ToNames(NamesInput input) -> node.sendToNames(input);
       case ClientLeaseEffect.Register register -> register(register);

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -32,11 +31,6 @@ import java.util.stream.IntStream;
 abstract class SimCluster {
   static final long MILLI = 1_000_000;
 
-  // Link protocols.
-  static final int WITHOUT_RECORDS = 4;
-  static final int WITHOUT_SKIPPING = 6;
-  static final int CURRENT = Integer.MAX_VALUE;
-
   final Simulation simulation;
   final RandomGenerator random;
   final ProtocolLimits limits;
@@ -45,12 +39,6 @@ abstract class SimCluster {
 
   /** The latest incarnation of each node, including crashed ones. */
   final List<SimQuorumNode> nodes = new ArrayList<>();
-
-  /**
-   * The nodes that stand in for older releases until they restart, with their link protocols. Add a
-   * node before it has links.
-   */
-  final Map<NodeId, Integer> older = new HashMap<>();
 
   /** The voters whose digests are wrong. Without one, different digests fail the run. */
   final List<NodeId> diverging = new ArrayList<>();
@@ -114,18 +102,6 @@ abstract class SimCluster {
 
   static int index(NodeName node) {
     return node.value().charAt(0) - 'a';
-  }
-
-  int protocol(NodeId one, NodeId other) {
-    return Math.min(older.getOrDefault(one, CURRENT), older.getOrDefault(other, CURRENT));
-  }
-
-  /** In a quarter of the runs without voters, one or two nodes are of the last release. */
-  void mixReleases() {
-    if (nodes.getFirst().voters.isEmpty() && random.nextInt(4) == 0) {
-      older.putIfAbsent(any(nodes).id, WITHOUT_SKIPPING);
-      older.putIfAbsent(any(nodes).id, WITHOUT_SKIPPING);
-    }
   }
 
   /** The leader of the log, as the first running node sees it. */

@@ -11,6 +11,7 @@ import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.HybridClock;
 import io.roster.junit.internal.SimFolder;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
@@ -207,7 +208,7 @@ final class SimQuorumNode {
       tenure.send(isUp ? new TenureInput.LinkUp(peer) : new TenureInput.LinkDown(peer));
     }
     log.ifPresent(it -> it.setLink(peer, isUp));
-    int protocol = cluster.protocol(id, peer);
+    int protocol = ClusterFeature.NEWEST;
     clients.send(
         isUp ? new ClientLeaseInput.LinkUp(peer, protocol) : new ClientLeaseInput.LinkDown(peer));
     lines.host.send(isUp ? new LineInput.LinkUp(peer) : new LineInput.LinkDown(peer));

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param holderNode the node whose code has opened it, or empty
  * @param heldHere whether that is the present run of the node that lists it
  * @param node its host
- * @param ageMs -1 if an older node has opened the lease
+ * @param ageMs -1 if its origin is {@link LeaseOrigin#UNKNOWN}
  * @param owned the number of its names and locks, of which the lists may have only the first
  */
 public record ListedLease(

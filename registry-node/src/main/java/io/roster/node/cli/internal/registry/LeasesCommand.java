@@ -2,7 +2,6 @@ package io.roster.node.cli.internal.registry;
 
 import static io.roster.node.cli.internal.console.AdminClient.segment;
 
-import com.google.common.base.Strings;
 import com.google.gson.JsonArray;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.internal.registry.ListedLease;
@@ -41,7 +40,7 @@ public final class LeasesCommand implements RosterCommand {
           row.key(),
           orDash(row.holder()),
           orDash(row.address()),
-          orDash(Strings.nullToEmpty(row.holderNode())), // an older node does not know it
+          orDash(row.holderNode()),
           row.node(),
           time(row.ageMs()),
           time(row.ttlMs()),

@@ -13,7 +13,6 @@ import java.util.function.Predicate;
  * heal must tell a released name from one that only the other side knows.
  */
 public final class LeaseHistory {
-  /** An older release counts the terms before the first as known only at exactly this length. */
   private static final int TERMS_MAX = 16;
 
   /** Oldest first. */
@@ -106,8 +105,7 @@ public final class LeaseHistory {
    */
   public void prune(Predicate<LeaseTerm> hasNames, ProtocolLimits limits) {
     int termsMax = limits.of(TERMS_MAX, 8);
-    int termsMin = isCut() ? termsMax : 0;
-    for (int i = 1; i < versions.size() && versions.size() > termsMin; ) {
+    for (int i = 1; i < versions.size(); ) {
       if (mayClaim(i) || hasChanges(versions, i) || hasNames.test(versions.get(i).term())) {
         i++;
       } else {

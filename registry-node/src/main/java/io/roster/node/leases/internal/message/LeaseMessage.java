@@ -23,8 +23,7 @@ public sealed interface LeaseMessage {
    * @param history the last change of each term, oldest first
    * @param lost the name whose loss ends the lease at its next renewal, or empty
    * @param isHosted whether the sender hosts the lease, and it has not expired there
-   * @param idleNanos always -1, which released nodes read as unknown
-   * @param origin empty from an older node
+   * @param idleNanos unused. It keeps the position of {@code origin} on the wire
    */
   record Copy(
       LeaseKey key,
@@ -35,7 +34,7 @@ public sealed interface LeaseMessage {
       String lost,
       boolean isHosted,
       long idleNanos,
-      Optional<LeaseOrigin> origin)
+      LeaseOrigin origin)
       implements LeaseMessage {
     public Copy {
       checkArgument(!history.isEmpty(), "expected a record with a term");
@@ -97,7 +96,7 @@ public sealed interface LeaseMessage {
    * A request for the host. It fails if its name was released after the version {@code since}.
    *
    * @param term the only term that may serve a change. When that is over, the sender repeats the
-   *     change elsewhere, so a delayed copy could undo later ones. Empty from an older node
+   *     change elsewhere, so a delayed copy could undo later ones. Empty for a renewal
    */
   record Call(long id, OfLease request, long since, Optional<LeaseTerm> term)
       implements LeaseMessage {}
@@ -110,7 +109,7 @@ public sealed interface LeaseMessage {
   record Answer(long id, RegistryReply reply) implements LeaseMessage {}
 
   /**
-   * The sender has got renewals that no host can serve now. It needs link protocol 8.
+   * The sender has got renewals that no host can serve now.
    *
    * @param isForHost whether it only passes that on to the host
    */
@@ -122,10 +121,7 @@ public sealed interface LeaseMessage {
   /** A change of no name. It records the holder's generation. */
   record Touch(LeaseKey key, long generation, LeaseVersion version) implements LeaseMessage {}
 
-  /**
-   * Stands for a {@link Copy} whose names have this {@link NameVersions#hash}. It and the following
-   * messages need link protocol 7.
-   */
+  /** Stands for a {@link Copy} whose names have this {@link NameVersions#hash}. */
   record Head(Copy copy, long namesHash) implements LeaseMessage {}
 
   /** Asks for the names that a {@link Head} has left out. It replaces an earlier request. */

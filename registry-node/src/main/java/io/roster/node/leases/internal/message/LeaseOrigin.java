@@ -11,15 +11,12 @@ import io.roster.core.identity.NodeId;
  * @param openedMillis epoch milliseconds on the clock of the first host
  */
 public record LeaseOrigin(String label, String tokenName, String address, long openedMillis) {
-  /** Older nodes neither record an origin nor pass it on. */
+  /** Of a lease that was opened before origins were recorded. It may still live, or be in a log. */
   public static final LeaseOrigin UNKNOWN = new LeaseOrigin("", "", "", 0);
 
   private static final String NODE = "node ";
 
-  /**
-   * The address of the code in a node. No IP address has this form, and all releases that record an
-   * origin pass it on and store it.
-   */
+  /** The address of the code in a node. No IP address has this form. */
   public static String addressOf(NodeId node) {
     return NODE + node;
   }

@@ -2,8 +2,6 @@ package io.roster.node.leases.internal.message;
 
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
-import io.roster.net.wire.RegistryReply.Problem;
-import io.roster.node.names.internal.NamesInput.Mode;
 
 /**
  * The adapter for released nodes and types, which have words where a code belongs. No other part of
@@ -34,10 +32,5 @@ public final class ReleasedTexts {
 
   public static boolean isCancelled(RegistryReply reply) {
     return reply instanceof Failed failed && failed.detail().equals(CANCELLED);
-  }
-
-  /** It is useless to repeat an update that a member of an older release prevents. */
-  public static Problem problemOfUpdate(String refusal) {
-    return refusal.startsWith(Mode.Update.UNSUPPORTED) ? Problem.INVALID : Problem.UNAVAILABLE;
   }
 }

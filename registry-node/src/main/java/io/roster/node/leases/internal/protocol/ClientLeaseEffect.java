@@ -5,7 +5,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
-import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
@@ -18,8 +17,6 @@ public sealed interface ClientLeaseEffect {
 
   /** It may be lost. */
   record Send(NodeId to, LeaseBatch batch) implements ClientLeaseEffect {}
-
-  record SendToOld(NodeId to, RegistryWire.BetweenNodes message) implements ClientLeaseEffect {}
 
   /** Queues an input for the name table. */
   record ToNames(NamesInput input) implements ClientLeaseEffect {}

@@ -6,7 +6,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryRequest.OfLease;
-import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -37,10 +36,6 @@ public sealed interface ClientLeaseInput {
   record Cancel(long ticket) implements ClientLeaseInput {}
 
   record Received(NodeId from, LeaseBatch batch) implements ClientLeaseInput {}
-
-  /** A frame of a node that does not replicate leases. */
-  record ReceivedFromOld(NodeId from, RegistryWire.BetweenNodes message)
-      implements ClientLeaseInput {}
 
   record LinkUp(NodeId peer, int protocol) implements ClientLeaseInput {}
 

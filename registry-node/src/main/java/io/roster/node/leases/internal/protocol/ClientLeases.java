@@ -10,14 +10,10 @@ import io.roster.core.machine.Machine;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.Timers;
 import io.roster.net.wire.RegistryReply;
-import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryRequest.Acquire;
-import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Audit;
-import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
-import io.roster.net.wire.RegistryWire;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeaseBatch;
@@ -56,7 +52,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -113,7 +108,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     table = new NameRequests(effects::add, rounds, limits);
     hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
     replication = new LeaseReplication(peers, agenda, records, hosted::isRunning);
-    calls = new LeaseCalls(peers, effects::add);
+    calls = new LeaseCalls(peers);
     router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
     orphans = new LeaseOrphans(peers, agenda, records);
     waits =
@@ -240,12 +235,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
       case ClientLeaseInput.Received(NodeId from, LeaseBatch batch) ->
           peers.channel(from).ifPresent(channel -> receive(channel, batch));
-      case ClientLeaseInput.ReceivedFromOld(NodeId from, var message) ->
-          receiveFromOld(from, message);
       case ClientLeaseInput.LinkUp(NodeId peer, int protocol) -> {
-        peers
-            .linkUp(peer, protocol)
-            .ifPresentOrElse(this::startSession, () -> setMerged(peer, true));
+        startSession(peers.linkUp(peer, protocol));
         orphans.reviewAll();
       }
       case ClientLeaseInput.LinkDown(NodeId peer) -> {
@@ -371,37 +362,6 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     setMerged(channel.peer, true);
   }
 
-  private void receiveFromOld(NodeId from, RegistryWire.BetweenNodes message) {
-    switch (message) {
-      case RegistryWire.Forwarded(long id, OfLease request) ->
-          serveOld(
-              request,
-              reply ->
-                  effects.add(
-                      new ClientLeaseEffect.SendToOld(from, new RegistryWire.Returned(id, reply))));
-      case RegistryWire.Returned(long id, RegistryReply reply) -> calls.answered(id, reply);
-      case RegistryWire.Replicated _ -> throw new IllegalStateException("invariant: it is decoded");
-    }
-  }
-
-  /** To an older node, every node that has a lease's record looks like its host. */
-  private void serveOld(OfLease request, Consumer<RegistryReply> reply) {
-    var key = LeaseKey.of(request.lease());
-    Optional<LeaseRecord> record = records.live(key);
-    Optional<NodeId> movedTo = record.map(it -> it.movedTo);
-    if (request instanceof Adopt offer) {
-      hosted.inherit(offer, reply);
-    } else if (movedTo.isPresent()) {
-      reply.accept(new Elsewhere(movedTo.map(node -> node.name().value())));
-    } else if (record.isEmpty() && records.ended(key).filter(End::isFinal).isEmpty()) {
-      reply.accept(LeaseReplies.NOT_HERE);
-    } else if (request instanceof Locate) {
-      reply.accept(LeaseReplies.DONE);
-    } else {
-      router.route(request, reply);
-    }
-  }
-
   private List<ClientLeaseEffect> takeEffects() {
     var taken = List.copyOf(effects);
     effects.clear();
@@ -414,11 +374,6 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       observer.changed(record.summary());
       hosted.changed(record);
       orphans.review(record);
-    }
-
-    @Override
-    public void originLearned(LeaseRecord record) {
-      observer.changed(record.summary());
     }
 
     @Override

@@ -3,14 +3,11 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.net.wire.RegistryReply;
-import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Change;
-import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.ArrayList;
@@ -32,7 +29,7 @@ final class HostedLease {
   final LeaseWriter writer;
   final LeaseNames names;
 
-  /** Known from the first request of the holder. Only a move to an older node needs it. */
+  /** Known from the first request of the holder. {@link HostedLeases#keyOf} caches its hash. */
   @Nullable String id;
 
   private final LeaseRecord record;
@@ -122,7 +119,6 @@ final class HostedLease {
   }
 
   void serve(OfLease request, long since, Consumer<RegistryReply> reply) {
-    id = request.lease();
     if (phase == Phase.STARTING && request instanceof Renew) {
       earlyRenewals.add(reply);
       return;
@@ -136,10 +132,7 @@ final class HostedLease {
     switch (request) {
       case Renew _ -> renew(reply);
       case Change change -> names.change(change, since, reply);
-      case Settle _ ->
-          names.whenRestored(() -> writer.replyWhenConfirmed(LeaseReplies.DONE, reply));
-      case Revoke _, Locate _, Adopt _, Audit _ ->
-          throw new IllegalStateException("invariant: not for a host");
+      case Revoke _, Audit _ -> throw new IllegalStateException("invariant: not for a host");
     }
   }
 

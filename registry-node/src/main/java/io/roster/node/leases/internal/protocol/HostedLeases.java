@@ -8,7 +8,6 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
-import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Offer;
@@ -20,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -112,47 +110,22 @@ final class HostedLeases {
       reply.accept(refusal.get());
       return;
     }
-    create(id, ttlNanos, origin, reply)
-        .ifPresent(
-            lease -> {
-              lease.begin(ttlNanos);
-              lease.activate();
-              var opened = new Opened(id, lease.writer.term.process());
-              lease.writer.confirm(
-                  LeaseReplies.afterRound(opened, LeaseReplies.UNCONFIRMED, reply));
-            });
-  }
-
-  /** Continues a lease of an older node that is leaving. */
-  void inherit(Adopt offer, Consumer<RegistryReply> reply) {
-    long ttlNanos = TimeUnit.MILLISECONDS.toNanos(offer.ttlMillis());
-    create(offer.lease(), ttlNanos, LeaseOrigin.UNKNOWN, reply)
-        .ifPresent(
-            lease -> {
-              lease.writer.record.generation = offer.generation();
-              lease.begin(offer.remainingNanos());
-              lease.activate();
-              lease.names.inherit(offer.from(), offer.holdings());
-              reply.accept(new Opened(offer.lease(), lease.writer.term.process()));
-            });
-  }
-
-  private Optional<HostedLease> create(
-      String id, long ttlNanos, LeaseOrigin origin, Consumer<RegistryReply> onRefusal) {
     var key = LeaseKey.of(id);
     if (records.live(key).isPresent() || records.ended(key).filter(End::isFinal).isPresent()) {
-      onRefusal.accept(unavailable("this node has another record of the lease"));
-      return Optional.empty();
+      reply.accept(unavailable("this node has another record of the lease"));
+      return;
     }
-    return startProcess(onRefusal)
-        .map(
+    startProcess(reply)
+        .ifPresent(
             process -> {
-              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process));
-              record.origin = origin;
+              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process), origin);
               HostedLease lease = host(record, record.term());
-              lease.id = id;
               records.add(record);
-              return lease;
+              lease.begin(ttlNanos);
+              lease.activate();
+              var opened = new Opened(id, process);
+              lease.writer.confirm(
+                  LeaseReplies.afterRound(opened, LeaseReplies.UNCONFIRMED, reply));
             });
   }
 

@@ -5,9 +5,7 @@ import io.roster.net.internal.PendingRequests;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
-import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
-import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Answer;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
@@ -19,23 +17,13 @@ import java.util.function.LongFunction;
 final class LeaseCalls {
 
   private final LeasePeers peers;
-  private final Consumer<ClientLeaseEffect> effects;
-  private final PendingRequests<NodeId, RegistryReply> pending;
+  private final PendingRequests<NodeId, RegistryReply> pending = new PendingRequests<>();
 
-  LeaseCalls(LeasePeers peers, Consumer<ClientLeaseEffect> effects) {
+  LeaseCalls(LeasePeers peers) {
     this.peers = peers;
-    this.effects = effects;
-    // A late reply of an older node may reach the next incarnation of this one.
-    pending = new PendingRequests<>(peers.self.incarnation() * 0x9e3779b97f4a7c15L);
   }
 
-  /** For a linked node without records. Like {@link #send}, it returns the id of the call. */
-  long sendToOld(NodeId node, OfLease request, Consumer<RegistryReply> then) {
-    long id = pending.add(node, () -> noReply(node), then);
-    effects.accept(new ClientLeaseEffect.SendToOld(node, new RegistryWire.Forwarded(id, request)));
-    return id;
-  }
-
+  /** Returns the id of the call. */
   long send(NodeId node, LongFunction<LeaseMessage> withId, Consumer<RegistryReply> then) {
     long id = pending.add(node, () -> noReply(node), then);
     LeaseMessage message = withId.apply(id);

@@ -3,7 +3,6 @@ package io.roster.node.leases.internal.protocol;
 import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Machine;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.node.common.internal.ProtocolLimits;
@@ -22,7 +21,6 @@ import io.roster.node.leases.internal.message.LeaseMessage.KeepAhead;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
 import io.roster.node.leases.internal.message.LeaseMessage.Piece;
 import io.roster.node.leases.internal.message.LeaseMessage.Want;
-import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.transfer.NameDownloads;
 import io.roster.node.leases.internal.transfer.NameUploads;
@@ -53,14 +51,13 @@ final class LeaseChannel {
   private static final int SLICES_MAX = 2;
   private static final int PART_NAMES = 8;
 
-  /** What may wait beyond the records of a new session. Whole copies need four times as much. */
+  /** What may wait beyond the records of a new session. */
   private static final int QUEUE_BYTES_MAX = 16 << 20;
 
   private static final long GAP = -1;
 
   final NodeId peer;
-  final boolean readsHeads;
-  final boolean readsKeep;
+  final int protocol;
   final NameDownloads downloads = new NameDownloads(this::add);
   final NameUploads uploads;
 
@@ -126,13 +123,12 @@ final class LeaseChannel {
 
   LeaseChannel(NodeId peer, int protocol, ProtocolLimits limits) {
     this.peer = peer;
-    readsHeads = ClusterFeature.LEASE_HEADS.isIn(protocol);
-    readsKeep = ClusterFeature.RENEWALS_WITHOUT_HOST.isIn(protocol);
+    this.protocol = protocol;
     partNames = limits.of(PART_NAMES, 1);
     uploads = new NameUploads(this::add, partNames);
     batchBytes = limits.of(BATCH_BYTES, 256);
     windowBytes = limits.of(WINDOW_BYTES, 2_048);
-    queueBytesMax = limits.of((readsHeads ? 1 : 4) * QUEUE_BYTES_MAX, 16_384);
+    queueBytesMax = limits.of(QUEUE_BYTES_MAX, 16_384);
   }
 
   /** {@code opening} must add the first messages. */
@@ -293,8 +289,7 @@ final class LeaseChannel {
           128 + end.gone().bytes() + end.copy().map(LeaseChannel::bytes).orElse(0);
       case Grant grant -> grant.name().bytes();
       case Call(_, Acquire acquire, _, _) -> LeasedName.bytes(acquire.name(), acquire.metadata());
-      case Copy copy ->
-          128 + 64 * copy.history().size() + copy.origin().map(LeaseOrigin::bytes).orElse(0);
+      case Copy copy -> 128 + 64 * copy.history().size() + copy.origin().bytes();
       case End end -> 128 + 64 * end.history().size();
       case Keep keep -> 64 + KEY_BYTES * keep.keys().size();
       default -> 256;

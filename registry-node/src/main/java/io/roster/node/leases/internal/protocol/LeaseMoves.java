@@ -4,13 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.wire.RegistryReply;
-import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
-import io.roster.net.wire.RegistryReply.Problem;
-import io.roster.net.wire.RegistryRequest.Adopt;
-import io.roster.net.wire.RegistryRequest.Holding;
-import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.message.LeaseMessage.Offer;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayDeque;
@@ -19,12 +13,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Hands the leases of a leaving node to the others, with their remaining time. A lease's process
- * runs until its successor has the names, because older nodes have no reservations.
+ * runs until its successor has the names.
  */
 final class LeaseMoves {
   /**
@@ -96,15 +89,11 @@ final class LeaseMoves {
     }
   }
 
-  /** The nodes that replicate leases come first, each in its turn. */
+  /** The healthy nodes come first, each in its turn. */
   private Iterator<NodeId> targets() {
     var nodes = new ArrayList<>(peers.channels().stream().map(channel -> channel.peer).toList());
-    nodes.addAll(peers.oldHosts());
     Collections.rotate(nodes, turn++);
-    nodes.sort(
-        Comparator.comparing(peers::isOld)
-            .thenComparing(peers::isAside)
-            .thenComparing(unfit::contains));
+    nodes.sort(Comparator.comparing(peers::isAside).thenComparing(unfit::contains));
     return nodes.iterator();
   }
 
@@ -146,11 +135,8 @@ final class LeaseMoves {
     }
 
     private void offerTo(NodeId node) {
-      String id = lease.id;
-      if (!peers.isLinked(node) || (peers.isOld(node) && id == null)) {
+      if (!peers.isLinked(node)) {
         offer();
-      } else if (id != null && peers.isOld(node)) {
-        offerToOld(node, id);
       } else {
         calls.send(
             node,
@@ -162,29 +148,6 @@ final class LeaseMoves {
                 offer();
               }
             });
-      }
-    }
-
-    private void offerToOld(NodeId node, String id) {
-      var holdings =
-          record.names.values().stream()
-              .map(it -> new Holding(it.name().value(), it.token(), it.bytes()))
-              .toList();
-      long ttlMillis = TimeUnit.NANOSECONDS.toMillis(record.ttlNanos);
-      var offer =
-          new Adopt(
-              id, term.process(), ttlMillis, lease.remainingNanos(), record.generation, holdings);
-      calls.sendToOld(node, offer, reply -> answeredByOld(node, id, reply));
-    }
-
-    private void answeredByOld(NodeId node, String id, RegistryReply reply) {
-      if (reply instanceof Opened(_, Pid successor)) {
-        record.movedTo = node;
-        calls.sendToOld(node, new Settle(id), _ -> stop(new ExitReason.Moved(successor)));
-      } else if (reply instanceof Failed failed && failed.problem() == Problem.UNKNOWN) {
-        stop(ExitReason.shutdown()); // that node may have the lease, and two nodes must not
-      } else {
-        offer();
       }
     }
 

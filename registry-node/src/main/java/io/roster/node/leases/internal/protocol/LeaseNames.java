@@ -8,13 +8,10 @@ import io.roster.core.internal.pace.Agenda;
 import io.roster.core.internal.pace.Doubling;
 import io.roster.core.naming.Registration;
 import io.roster.net.wire.RegistryReply;
-import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Change;
-import io.roster.net.wire.RegistryRequest.Holding;
 import io.roster.node.leases.internal.message.LeasedName;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.conflict.Epochs;
@@ -85,10 +82,8 @@ final class LeaseNames {
     State state = State.ABSENT;
 
     /** Present while the name is missing. */
-    @Nullable Takeover takeover;
+    Mode.@Nullable Restore takeover;
   }
-
-  private record Takeover(Mode mode, long token, Map<String, String> metadata) {}
 
   /** {@code onLost} gets a name of the record that another process has taken. */
   LeaseNames(
@@ -131,7 +126,7 @@ final class LeaseNames {
     return Stream.concat(atRest.stream(), List.copyOf(entries.keySet()).stream());
   }
 
-  private Optional<Takeover> takeover(ProcessName name) {
+  private Optional<Mode.Restore> takeover(ProcessName name) {
     return Optional.ofNullable(entries.get(name)).map(it -> it.takeover);
   }
 
@@ -251,7 +246,7 @@ final class LeaseNames {
     } else {
       reply.accept(
           result instanceof Registration.Refused(_, String why)
-              ? new Failed(ReleasedTexts.problemOfUpdate(why), why)
+              ? unavailable(why)
               : LeaseReplies.NOT_HERE);
     }
   }
@@ -300,32 +295,17 @@ final class LeaseNames {
 
   /** Makes the claims follow the record, after an adoption or a merge. */
   void reconcile() {
-    all().filter(it -> !record.names.containsKey(it) && !isInherited(it)).forEach(this::forget);
+    all().filter(it -> !record.names.containsKey(it)).forEach(this::forget);
     for (LeasedName name : record.names.values()) {
       if (!isClaimed(name.name())) {
-        var mode = new Mode.Restore(name.reservation(process));
-        miss(name.name(), new Takeover(mode, name.token(), name.metadata()));
+        miss(name.name(), new Mode.Restore(name.reservation(process)));
       }
     }
     restoreMore();
   }
 
-  private void miss(ProcessName name, Takeover takeover) {
+  private void miss(ProcessName name, Mode.Restore takeover) {
     set(name, state(name).isBusy() ? State.RESTORING : State.MISSING).takeover = takeover;
-  }
-
-  /** Such a name enters the record only when it is claimed. */
-  private boolean isInherited(ProcessName name) {
-    return takeover(name).filter(it -> it.mode instanceof Mode.Transfer).isPresent();
-  }
-
-  /** Takes over the names of a lease on an older node, which has no record. */
-  void inherit(Pid from, List<Holding> holdings) {
-    for (Holding holding : holdings) {
-      var name = new ProcessName(holding.name());
-      miss(name, new Takeover(new Mode.Transfer(from), holding.token(), Map.of()));
-    }
-    restoreMore();
   }
 
   /** Runs {@code task} when no name is missing, or the term is over. */
@@ -354,12 +334,13 @@ final class LeaseNames {
     return next.isPresent();
   }
 
-  private void restore(ProcessName name, Takeover wanted) {
-    Runnable done = table.startRestoring(LeasedName.bytes(name.value(), wanted.metadata));
+  private void restore(ProcessName name, Mode.Restore wanted) {
+    Map<String, String> metadata = wanted.reservation().metadata();
+    Runnable done = table.startRestoring(LeasedName.bytes(name.value(), metadata));
     register(
         name,
-        wanted.metadata,
-        wanted.mode,
+        metadata,
+        wanted,
         result -> {
           restored(name, result);
           done.run();
@@ -379,22 +360,18 @@ final class LeaseNames {
   }
 
   private void restored(ProcessName name, ClientLeaseInput.Registered result) {
-    Takeover wanted = takeover(name).orElse(null);
+    Mode.Restore wanted = takeover(name).orElse(null);
     Optional<Claim> claim = ownClaim(result);
     if (wanted == null) {
       table.unregister(name, process);
     } else if (claim.isPresent()) {
       failedRestores = 0;
       set(name, State.CLAIMED);
-      if (wanted.mode instanceof Mode.Transfer) {
-        Claim own = claim.get();
-        writer.put(
-            new LeasedName(name, wanted.token, own.since(), own.metadata(), record.history.next()));
-      } else if (!claim.get().metadata().equals(wanted.metadata)) {
+      if (!claim.get().metadata().equals(wanted.reservation().metadata())) {
         // A merge has changed the record meanwhile.
         Optional.ofNullable(record.names.get(name)).ifPresent(it -> table.reserve(it, process));
       }
-    } else if (isLost(wanted, result)) {
+    } else if (result.result() instanceof Registration.AlreadyRegistered) {
       clear(name);
       onLost.accept(name);
     } else {
@@ -402,12 +379,6 @@ final class LeaseNames {
       miss(name, wanted); // behind the others
       backOff();
     }
-  }
-
-  private static boolean isLost(Takeover wanted, ClientLeaseInput.Registered result) {
-    return wanted.mode instanceof Mode.Transfer(Pid from)
-        ? result.holder().filter(claim -> claim.owner().equals(from)).isEmpty()
-        : result.result() instanceof Registration.AlreadyRegistered;
   }
 
   private void register(

@@ -63,7 +63,7 @@ final class LeaseOrphans {
     if (peers.isSick()) {
       unfitNanos = agenda.now();
     }
-    if (agenda.now() >= dueNanos || !peers.hasFailover()) {
+    if (agenda.now() >= dueNanos) {
       dueNanos = Long.MAX_VALUE;
       for (var entry : List.copyOf(orphans.entrySet())) {
         long sinceNanos = Math.max(unfitNanos, entry.getValue().sinceNanos);
@@ -82,7 +82,7 @@ final class LeaseOrphans {
   private void handle(LeaseRecord record, long sinceNanos) {
     long endNanos = Math.max(sinceNanos + record.ttlNanos, record.keptUntilNanos);
     dueNanos = Math.min(dueNanos, endNanos);
-    if (!peers.hasFailover() || agenda.now() >= endNanos) {
+    if (agenda.now() >= endNanos) {
       var code = Optional.of(EndCause.EXPIRED);
       records.apply(
           new End(record.key, ReleasedTexts.ORPHANED, false, record.history.versions(), code));

@@ -3,17 +3,13 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.Agenda;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -26,10 +22,6 @@ final class LeasePeers {
   private final Map<NodeId, LeaseChannel> channels = new LinkedHashMap<>();
   private final Set<NodeId> members = new TreeSet<>();
 
-  /** The members and linked nodes that do not replicate leases, with their protocols. */
-  private final Map<NodeId, Integer> old = new TreeMap<>();
-
-  private final Set<NodeId> linkedOld = new HashSet<>();
   private Set<NodeName> aside = Set.of();
   private long unlinkedNanos;
   private long returnedNanos = Long.MIN_VALUE;
@@ -43,29 +35,20 @@ final class LeasePeers {
     unlinkedNanos = startNanos;
   }
 
-  /** Returns the new channel, if the peer replicates leases. */
-  Optional<LeaseChannel> linkUp(NodeId peer, int protocol) {
+  LeaseChannel linkUp(NodeId peer, int protocol) {
     if (hasMet && channels.isEmpty()) {
       returnedNanos = agenda.now();
     }
     hasMet = true;
-    if (!ClusterFeature.REPLICATED_LEASES.isIn(protocol)) {
-      old.put(peer, protocol);
-      linkedOld.add(peer);
-      return Optional.empty();
-    }
-    old.remove(peer);
     var channel = new LeaseChannel(peer, protocol, limits);
     channels.put(peer, channel);
-    return Optional.of(channel);
+    return channel;
   }
 
   void linkDown(NodeId peer) {
     if (channels.remove(peer) != null) {
       unlinkedNanos = agenda.now();
     }
-    linkedOld.remove(peer);
-    forgetIfGone(peer);
   }
 
   void member(NodeId peer, boolean isUp) {
@@ -73,13 +56,6 @@ final class LeasePeers {
       unlinkedNanos = agenda.now();
     }
     var _ = isUp ? members.add(peer) : members.remove(peer);
-    forgetIfGone(peer);
-  }
-
-  private void forgetIfGone(NodeId peer) {
-    if (!isAlive(peer)) {
-      old.remove(peer);
-    }
   }
 
   void setAside(Set<NodeName> nodes) {
@@ -95,36 +71,16 @@ final class LeasePeers {
     return isAside(self) && !channels.isEmpty();
   }
 
-  /**
-   * Whether a lease outlives its host. A node without records frees the names of a failed host at
-   * once, so an adopter could not vouch for them.
-   */
-  boolean hasFailover() {
-    return old.isEmpty();
-  }
-
   boolean isAlive(NodeId node) {
     return members.contains(node) || isLinked(node);
   }
 
   boolean isLinked(NodeId node) {
-    return channels.containsKey(node) || linkedOld.contains(node);
+    return channels.containsKey(node);
   }
 
-  boolean isOld(NodeId node) {
-    return old.containsKey(node);
-  }
-
-  /** The older nodes that can host leases. */
-  List<NodeId> oldHosts() {
-    return old.keySet().stream()
-        .filter(node -> ClusterFeature.LEASES.isIn(old.getOrDefault(node, 0)))
-        .toList();
-  }
-
-  /** The members that are not known to be old. */
-  Stream<NodeId> replicas() {
-    return members.stream().filter(node -> !isOld(node));
+  Stream<NodeId> members() {
+    return members.stream();
   }
 
   /**
@@ -134,8 +90,8 @@ final class LeasePeers {
    */
   boolean awaitsLink(int replies) {
     return agenda.now() - unlinkedNanos < LeaseTimes.LINK_WAIT
-        && 2L * (replies + 1) <= replicas().count() + 1
-        && !replicas().allMatch(this::isLinked);
+        && 2L * (replies + 1) <= members.size() + 1
+        && !members().allMatch(this::isLinked);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.roster.node.leases.internal.protocol;
 
-import io.roster.core.identity.NodeId;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -12,15 +11,14 @@ import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.RecordedNames;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** What every node knows of a live lease. */
 final class LeaseRecord {
 
   final LeaseKey key;
   final long ttlNanos;
+  final LeaseOrigin origin;
   final RecordedNames names = new RecordedNames();
   final LeaseHistory history;
 
@@ -30,13 +28,8 @@ final class LeaseRecord {
   /** See {@code RegistryRequest.Change}. */
   long generation;
 
-  LeaseOrigin origin = LeaseOrigin.UNKNOWN;
-
   /** See {@link Copy#lost}. */
   String lost = "";
-
-  /** The older node that has taken the lease over from this one, which is leaving. */
-  @Nullable NodeId movedTo;
 
   /** See {@link LeaseEnds#add}. */
   long lossesBefore;
@@ -53,9 +46,10 @@ final class LeaseRecord {
   /** When a peer other than the host last said that the lease had expired. */
   long expiryHeardNanos = Long.MIN_VALUE;
 
-  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {
+  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term, LeaseOrigin origin) {
     this.key = key;
     this.ttlNanos = ttlNanos;
+    this.origin = origin;
     promised = term;
     history = new LeaseHistory(List.of(new LeaseVersion(term, 0)));
   }
@@ -66,7 +60,7 @@ final class LeaseRecord {
     promised = copy.promised();
     generation = copy.generation();
     lost = copy.lost();
-    origin = copy.origin().orElse(LeaseOrigin.UNKNOWN);
+    origin = copy.origin();
     history = new LeaseHistory(copy.history());
     copied.forEach(this::put);
   }
@@ -137,15 +131,7 @@ final class LeaseRecord {
 
   Copy header(boolean isHosted) {
     return new Copy(
-        key,
-        ttlNanos,
-        promised,
-        history.versions(),
-        generation,
-        lost,
-        isHosted,
-        -1,
-        Optional.of(origin));
+        key, ttlNanos, promised, history.versions(), generation, lost, isHosted, -1, origin);
   }
 
   LeaseSummary summary() {

@@ -12,7 +12,6 @@ import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
-import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.NameVersions;
@@ -53,8 +52,6 @@ final class LeaseRecords {
   interface Listener {
     /** The record is new, or has a higher promise or another node's changes. */
     default void changed(LeaseRecord record) {}
-
-    default void originLearned(LeaseRecord record) {}
 
     default void ended(End end) {}
 
@@ -99,7 +96,7 @@ final class LeaseRecords {
    * Whether this node confirms changes alone, although a node that it has lost may have the lease.
    */
   boolean isLone(LeaseRecord record) {
-    return peers.channels().isEmpty() && peers.hasFailover() && record.lossesBefore < ends.losses();
+    return peers.channels().isEmpty() && record.lossesBefore < ends.losses();
   }
 
   void merged(NodeId peer) {
@@ -166,14 +163,6 @@ final class LeaseRecords {
     }
   }
 
-  /** The first copy of a record has no origin if it came from an older node. */
-  void learnOrigin(LeaseRecord record, LeaseOrigin origin) {
-    if (record.origin.equals(LeaseOrigin.UNKNOWN)) {
-      record.origin = origin;
-      listener.originLearned(record);
-    }
-  }
-
   void promise(LeaseRecord record, LeaseTerm term) {
     record.promised = term;
     listener.changed(record);
@@ -237,16 +226,10 @@ final class LeaseRecords {
     peers.broadcast(end);
   }
 
-  /** Only older nodes get the names unasked. */
+  /** Leaves out the names. A peer asks for those that it lacks. */
   void send(LeaseRecord record, boolean isHosted, Collection<LeaseChannel> to) {
     var head = new Head(record.header(isHosted), NameVersions.hash(record.names.values()));
-    for (LeaseChannel channel : to) {
-      if (channel.readsHeads) {
-        channel.add(head);
-      } else {
-        channel.addWhole(head.copy(), record.names.values());
-      }
-    }
+    to.forEach(channel -> channel.add(head));
   }
 
   private void toNames(NamesInput input) {

@@ -211,7 +211,6 @@ final class LeaseReplication {
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
-      records.learnOrigin(mine.get(), theirs.origin);
       if (!hasNames && mine.get().lacks(theirs)) {
         raise(mine.get(), theirs.promised, from);
         return false;
@@ -329,7 +328,7 @@ final class LeaseReplication {
   }
 
   private boolean mayStillServe(LeaseTerm term) {
-    return peers.hasFailover() && !term.isVacant() && peers.isAlive(term.node());
+    return !term.isVacant() && peers.isAlive(term.node());
   }
 
   private boolean isBidding(LeaseRecord record) {

@@ -9,13 +9,12 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.protocol.LeaseRounds.Outcome;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The replies that several parts of the protocol give. */
 public final class LeaseReplies {
   /** The receiver cannot serve the lease now. The entry node tries again. */
-  static final RegistryReply NOT_HERE = new Elsewhere(Optional.empty());
+  static final RegistryReply NOT_HERE = new Elsewhere();
 
   public static final RegistryReply DONE = new Done();
   public static final RegistryReply PENDING = new RegistryReply.Pending();

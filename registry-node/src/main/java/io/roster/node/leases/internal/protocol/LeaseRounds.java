@@ -252,7 +252,7 @@ final class LeaseRounds {
   private Outcome success(Round round, @Nullable LeaseKey key) {
     boolean isConclusive =
         peers.channels().stream().allMatch(it -> hasSeen(it, round, key) || peers.isAside(it.peer))
-            && peers.replicas().allMatch(it -> peers.isLinked(it) || peers.isAside(it));
+            && peers.members().allMatch(it -> peers.isLinked(it) || peers.isAside(it));
     return isConclusive ? Outcome.CONCLUSIVE : Outcome.CONFIRMED;
   }
 }

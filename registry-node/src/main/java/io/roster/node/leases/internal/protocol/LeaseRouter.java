@@ -15,7 +15,6 @@ import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
@@ -24,10 +23,8 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
@@ -63,7 +60,7 @@ final class LeaseRouter {
   /** The pauses of this node after which it has not heard from the others yet. */
   private int pauses;
 
-  private record Forward(Route route, long id, NodeId node, long nanos) {}
+  private record Forward(Route route, long id, long nanos) {}
 
   LeaseRouter(
       LeasePeers peers,
@@ -147,6 +144,7 @@ final class LeaseRouter {
     if (lease.isEmpty()) {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (request instanceof Revoke) {
+      // A node of version 9 can forward it, while it mistakes a lost peer for an older one.
       end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
     } else {
       lease.get().serve(request, since, reply);
@@ -196,7 +194,7 @@ final class LeaseRouter {
         });
   }
 
-  /** Answers from this node's record, because the host may be of an older release. */
+  /** Answers from this node's record, without asking the host. */
   void audit(Audit audit, Consumer<RegistryReply> reply) {
     var key = LeaseKey.of(audit.lease());
     rounds.confirm(
@@ -219,13 +217,9 @@ final class LeaseRouter {
     return records.isLone(record) ? LeaseReplies.PENDING : LeaseReplies.DONE;
   }
 
-  /** Ends a lease for an operator. Without the id, the request cannot go to an older node. */
+  /** Ends a lease for an operator. */
   void evict(LeaseKey key, Consumer<RegistryReply> reply) {
-    if (!peers.hasFailover() && hosted.find(key).isEmpty()) {
-      reply.accept(unavailable("until all nodes are upgraded, only its own node can end a lease"));
-    } else {
-      end(key, EndCause.OPERATOR, ReleasedTexts.BY_OPERATOR, reply);
-    }
+    end(key, EndCause.OPERATOR, ReleasedTexts.BY_OPERATOR, reply);
   }
 
   private void end(LeaseKey key, EndCause cause, String reason, Consumer<RegistryReply> reply) {
@@ -284,12 +278,6 @@ final class LeaseRouter {
     private long retryNanos = LeaseTimes.FIRST_RETRY;
     private boolean mayHaveRun;
 
-    /** Whether an older node that may have the lease has not denied it. */
-    private boolean isIncomplete;
-
-    /** A member shows that it is older only when its link is up, which can be after this list. */
-    private List<NodeId> asked = List.of();
-
     /** Whether it was one of many renewals that a host has left waiting. */
     private boolean isInLateCrowd;
 
@@ -309,12 +297,8 @@ final class LeaseRouter {
         toHost(record.get());
       } else if (records.ended(key).filter(End::isFinal).isPresent()) {
         tellEnded();
-      } else if (request instanceof Settle) {
-        // Its sender would only point back here, and its further moves wait for this reply.
-        fail(unavailable("the lease has expired during its move"));
       } else {
-        asked = peers.oldHosts();
-        askOld(asked.iterator());
+        lookUp();
       }
     }
 
@@ -323,8 +307,8 @@ final class LeaseRouter {
         term = record.promised;
         termNanos = agenda.now();
       }
-      NodeId host = Objects.requireNonNullElse(record.movedTo, record.promised.node());
-      if (request instanceof Revoke && peers.hasFailover()) {
+      NodeId host = record.promised.node();
+      if (request instanceof Revoke) {
         end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
         return;
       }
@@ -351,7 +335,7 @@ final class LeaseRouter {
         }
         retry();
       } else if (!record.promised.isVacant() && peers.isLinked(host)) {
-        call(host, this::onReply);
+        call(host);
       } else {
         retry();
       }
@@ -361,9 +345,7 @@ final class LeaseRouter {
     private boolean isOverdue(LeaseRecord record) {
       NodeId host = record.promised.node();
       long waited = agenda.now() - termNanos;
-      if (!peers.hasFailover()
-          || hosted.isLeaving()
-          || (peers.hasJustReturned() && !record.promised.isVacant())) {
+      if (hosted.isLeaving() || (peers.hasJustReturned() && !record.promised.isVacant())) {
         return false;
       } else if (peers.isSick()) {
         return (isAbsent(record) || !peers.isLinked(host)) && waited >= LeaseTimes.PATIENCE;
@@ -398,21 +380,17 @@ final class LeaseRouter {
           >= LeaseTimes.PATIENCE;
     }
 
-    private void call(NodeId node, Consumer<RegistryReply> then) {
-      boolean hadRun = mayHaveRun;
+    private void call(NodeId node) {
       Consumer<RegistryReply> onAnswer =
           result -> {
             forwarded.remove(this);
-            mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
-            then.accept(result);
+            mayHaveRun = true;
+            onReply(result);
           };
       // Rule ONE_TERM: a change is repeated in the next term, so this copy must not run there.
       var onlyIn = Optional.ofNullable(term).filter(_ -> request instanceof Change);
-      long id =
-          peers.isOld(node)
-              ? calls.sendToOld(node, request, onAnswer)
-              : calls.send(node, it -> new Call(it, request, since, onlyIn), onAnswer);
-      forwarded.put(this, new Forward(this, id, node, agenda.now()));
+      long id = calls.send(node, it -> new Call(it, request, since, onlyIn), onAnswer);
+      forwarded.put(this, new Forward(this, id, agenda.now()));
     }
 
     void review(Forward call, boolean isCrowd) {
@@ -422,7 +400,7 @@ final class LeaseRouter {
               && request instanceof Renew
               && agenda.now() - call.nanos >= 2 * LeaseTimes.PATIENCE
               && record.filter(standIn::mayRenew).isPresent();
-      boolean isCurrent = peers.isOld(call.node) || record.filter(this::awaitsReply).isPresent();
+      boolean isCurrent = record.filter(this::awaitsReply).isPresent();
       if (isInLateCrowd || !isCurrent || agenda.now() - startNanos >= LeaseTimes.REQUEST_TIMEOUT) {
         calls.abandon(call.id);
       }
@@ -467,30 +445,6 @@ final class LeaseRouter {
               : failure);
     }
 
-    /** An older node keeps no records, so only it knows which leases it hosts. */
-    private void askOld(Iterator<NodeId> nodes) {
-      if (!nodes.hasNext()) {
-        lookUp();
-        return;
-      }
-      NodeId node = nodes.next();
-      if (!peers.isLinked(node)) {
-        isIncomplete = true;
-        askOld(nodes);
-        return;
-      }
-      call(
-          node,
-          result -> {
-            if (result instanceof Elsewhere(Optional<String> hint)) {
-              isIncomplete |= hint.isPresent();
-              askOld(nodes);
-            } else {
-              reply.accept(result);
-            }
-          });
-    }
-
     private void lookUp() {
       Runnable endQuery = replication.query(key);
       rounds.askAll();
@@ -498,12 +452,7 @@ final class LeaseRouter {
           key,
           outcome -> {
             endQuery.run();
-            boolean isCertain =
-                outcome == LeaseRounds.Outcome.CONCLUSIVE
-                    && !isIncomplete
-                    && asked.containsAll(peers.oldHosts());
-            isIncomplete = false;
-            if (records.live(key).isPresent() || !isCertain) {
+            if (records.live(key).isPresent() || outcome != LeaseRounds.Outcome.CONCLUSIVE) {
               retry();
             } else if (records.ended(key).isEmpty() && peers.mayBeJoining()) {
               fail(unavailable("this node may not know all members yet"));

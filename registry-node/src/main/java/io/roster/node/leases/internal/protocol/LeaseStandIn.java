@@ -64,11 +64,7 @@ final class LeaseStandIn {
   }
 
   boolean mayRenew(LeaseRecord record) {
-    return record.lost.isEmpty() && doAllReadKeep();
-  }
-
-  private boolean doAllReadKeep() {
-    return peers.hasFailover() && peers.channels().stream().allMatch(it -> it.readsKeep);
+    return record.lost.isEmpty();
   }
 
   /** A host that has returned serves nothing before it has exchanged all records. */
@@ -102,14 +98,13 @@ final class LeaseStandIn {
   void renewMany(List<String> leases, Consumer<RegistryReply> reply) {
     var replies = new ArrayList<>(LeaseReplies.pending(leases.size()).replies());
     var announced = new LinkedHashMap<Integer, LeaseRecord>();
-    boolean mayStandIn = doAllReadKeep();
     for (int i = 0; i < leases.size(); i++) {
       LeaseKey key = hosted.keyOf(leases.get(i));
       HostedLease lease = hosted.find(key).orElse(null);
       LeaseRecord record = records.live(key).orElse(null);
       if (lease != null && lease.renewAtOnce()) {
         replies.set(i, LeaseReplies.DONE);
-      } else if (mayStandIn && record != null && (lease == null || lease.isStarting())) {
+      } else if (record != null && (lease == null || lease.isStarting())) {
         announce(record);
         announced.put(i, record);
       }
@@ -139,9 +134,7 @@ final class LeaseStandIn {
    * asks each peer directly whether it still has these leases. It replies only if most are renewed.
    */
   void renewAhead(List<String> leases, Consumer<? super Renewed> reply) {
-    if (peers.channels().stream().anyMatch(it -> it.seen > 0)
-        || !doAllReadKeep()
-        || questions >= QUESTIONS_MAX) {
+    if (peers.channels().stream().anyMatch(it -> it.seen > 0) || questions >= QUESTIONS_MAX) {
       return;
     }
     var asked = List.copyOf(peers.channels());
@@ -243,7 +236,7 @@ final class LeaseStandIn {
 
   private boolean adoptNext() {
     var next = backlog.pollFirstEntry();
-    if (next != null && peers.hasFailover() && isStillFailing(next.getValue())) {
+    if (next != null && isStillFailing(next.getValue())) {
       records
           .live(next.getKey())
           .filter(it -> it.promised.equals(next.getValue()))
@@ -295,8 +288,6 @@ final class LeaseStandIn {
   }
 
   private static void send(LeaseChannel channel, List<LeaseKey> keys, boolean isForHost) {
-    if (channel.readsKeep) {
-      Iterables.partition(keys, KEYS_MAX).forEach(part -> channel.add(new Keep(part, isForHost)));
-    }
+    Iterables.partition(keys, KEYS_MAX).forEach(part -> channel.add(new Keep(part, isForHost)));
   }
 }

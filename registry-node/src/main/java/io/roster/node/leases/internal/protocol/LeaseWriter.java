@@ -82,11 +82,7 @@ final class LeaseWriter {
   void grant(ProcessName name, long token, long since, Map<String, String> metadata) {
     var granted = new LeasedName(name, token, since, metadata, record.history.next());
     tentative.add(new Tentative(granted, Optional.ofNullable(record.names.get(name))));
-    put(granted);
-  }
-
-  void put(LeasedName name) {
-    var grant = new Grant(record.key, record.generation, name);
+    var grant = new Grant(record.key, record.generation, granted);
     records.apply(record, grant);
     peers.broadcast(grant);
   }

@@ -45,10 +45,6 @@ public final class NameWaits {
 
     /** Whether this node knows without asking that the lease lives and lacks the name. */
     boolean isKnownToLack(ProcessName name);
-
-    default boolean ignoresTurns() {
-      return false;
-    }
   }
 
   private final NodeId self;
@@ -204,9 +200,8 @@ public final class NameWaits {
         onReply(LeaseReplies.LEAVING, isTurn);
         return;
       }
-      boolean mayTake = isTurn || route.ignoresTurns();
       Optional<RegistryReply> refusal =
-          mayTake ? Optional.empty() : lines.ownerIfBehind(name, self, ticket).map(Taken::new);
+          isTurn ? Optional.empty() : lines.ownerIfBehind(name, self, ticket).map(Taken::new);
       route.attempt(
           refusal.isEmpty() ? request : request.outOfTurn(),
           () -> !isOver(),

@@ -33,12 +33,6 @@ final class WaitRoute implements NameWaits.Route {
     router.route(request, since, isWanted, reply);
   }
 
-  /** A host without records must get the request as its holder has sent it. */
-  @Override
-  public boolean ignoresTurns() {
-    return !peers.hasFailover() && records.live(key).filter(it -> it.movedTo == null).isEmpty();
-  }
-
   @Override
   public boolean isKnownToLack(ProcessName name) {
     var hosted = records.live(key).filter(it -> it.promised.node().equals(peers.self));

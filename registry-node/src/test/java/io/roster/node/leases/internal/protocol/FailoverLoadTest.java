@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Seen;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +33,13 @@ class FailoverLoadTest {
   @BeforeEach
   void renewAfterTheFailureOfTheHost() {
     var record =
-        new LeaseRecord(LeaseKey.of("id"), 60_000 * MILLI, new LeaseTerm(0, new Pid(HOST, 1)));
-    handle(new ClientLeaseInput.LinkUp(HOST, 5));
-    handle(new ClientLeaseInput.LinkUp(PEER, 5));
+        new LeaseRecord(
+            LeaseKey.of("id"),
+            60_000 * MILLI,
+            new LeaseTerm(0, new Pid(HOST, 1)),
+            LeaseOrigin.UNKNOWN);
+    handle(new ClientLeaseInput.LinkUp(HOST, ClusterFeature.NEWEST));
+    handle(new ClientLeaseInput.LinkUp(PEER, ClusterFeature.NEWEST));
     receive(HOST, 0, record.header(true));
     handle(new ClientLeaseInput.LinkDown(HOST));
     handle(new ClientLeaseInput.Request(1, new Renew("id")));

@@ -11,6 +11,7 @@ import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
@@ -172,7 +173,7 @@ class LeaseAgeTest {
 
   private LeaseRecord open() {
     var term = new LeaseTerm(0, new Pid(node("b"), ++serial));
-    var record = new LeaseRecord(new LeaseKey(0, serial), 1, term);
+    var record = new LeaseRecord(new LeaseKey(0, serial), 1, term, LeaseOrigin.UNKNOWN);
     records.add(record);
     return record;
   }

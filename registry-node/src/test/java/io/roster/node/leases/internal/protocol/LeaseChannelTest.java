@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -15,9 +16,9 @@ import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Delivered;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
-import io.roster.node.leases.internal.message.LeaseMessage.Names;
 import io.roster.node.leases.internal.message.LeaseMessage.Piece;
 import io.roster.node.leases.internal.message.LeaseMessage.Want;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.transfer.NameDownloads;
@@ -36,7 +37,8 @@ class LeaseChannelTest {
   private static final ProtocolLimits LIMITS = ProtocolLimits.USUAL;
 
   private final LeaseRecord record =
-      new LeaseRecord(LeaseKey.of("id"), 1, new LeaseTerm(0, new Pid(NODE, 1)));
+      new LeaseRecord(
+          LeaseKey.of("id"), 1, new LeaseTerm(0, new Pid(NODE, 1)), LeaseOrigin.UNKNOWN);
   private final NameUploads.Source source =
       new NameUploads.Source() {
         @Override
@@ -51,21 +53,20 @@ class LeaseChannelTest {
       };
 
   @Test
-  void only_a_released_node_gets_whole_copies() {
+  void a_record_is_sent_without_its_names() {
     var agenda = new Agenda(0);
     var records = new LeaseRecords(new LeasePeers(NODE, agenda, LIMITS), _ -> {});
-    var channels = List.of(open(6), open(7));
+    LeaseChannel channel = open();
     var _ = grant(0);
 
-    records.send(record, true, channels);
+    records.send(record, true, List.of(channel));
 
-    assertThat(flush(channels.getFirst())).hasExactlyElementsOfTypes(Names.class, Copy.class);
-    assertThat(flush(channels.getLast())).hasExactlyElementsOfTypes(Head.class);
+    assertThat(flush(channel)).hasExactlyElementsOfTypes(Head.class);
   }
 
   @Test
   void what_waits_for_a_silent_peer_is_bounded_in_bytes() {
-    LeaseChannel channel = open(7);
+    LeaseChannel channel = open();
     var grant = new Grant(record.key, 0, grant(0));
     int perMebibyte = (1 << 20) / grant.name().bytes();
     int sent = 0;
@@ -81,7 +82,7 @@ class LeaseChannelTest {
 
   @Test
   void the_records_of_a_new_session_fill_only_a_quarter_of_the_window() {
-    LeaseChannel channel = open(7);
+    LeaseChannel channel = open();
     var grant = new Grant(record.key, 0, grant(0));
 
     channel.restart(2, () -> IntStream.range(0, 2_000).forEach(_ -> channel.add(grant)));
@@ -91,7 +92,7 @@ class LeaseChannelTest {
 
   @Test
   void renewals_pass_a_full_window_in_one_frame_and_are_bounded_too() {
-    LeaseChannel channel = open(7);
+    LeaseChannel channel = open();
     var grant = new Grant(record.key, 0, grant(0));
     IntStream.range(0, 2_000).forEach(_ -> channel.add(grant));
     assertThat(flush(channel)).hasSizeLessThan(2_000);
@@ -165,8 +166,8 @@ class LeaseChannelTest {
     return name;
   }
 
-  private static LeaseChannel open(int protocol) {
-    var channel = new LeaseChannel(NODE, protocol, LIMITS);
+  private static LeaseChannel open() {
+    var channel = new LeaseChannel(NODE, ClusterFeature.NEWEST, LIMITS);
     channel.restart(1, () -> {});
     return channel;
   }

@@ -6,11 +6,13 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.pace.Agenda;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Query;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import java.util.ArrayList;
@@ -66,9 +68,13 @@ class LeaseReplicationTest {
   }
 
   private LeaseRecord recordOfLiveHost() {
-    List.of(HOST, RIVAL.node()).forEach(node -> peers.linkUp(node, 7));
+    List.of(HOST, RIVAL.node()).forEach(node -> peers.linkUp(node, ClusterFeature.NEWEST));
     var record =
-        new LeaseRecord(LeaseKey.of("id"), 60_000_000_000L, new LeaseTerm(0, new Pid(HOST, 1)));
+        new LeaseRecord(
+            LeaseKey.of("id"),
+            60_000_000_000L,
+            new LeaseTerm(0, new Pid(HOST, 1)),
+            LeaseOrigin.UNKNOWN);
     records.add(record);
     return record;
   }
@@ -87,7 +93,11 @@ class LeaseReplicationTest {
   @Test
   void a_host_undoes_an_expiry_only_if_it_has_all_changes() {
     var hosted =
-        new LeaseRecord(LeaseKey.of("id"), 60_000_000_000L, new LeaseTerm(0, new Pid(HOST, 1)));
+        new LeaseRecord(
+            LeaseKey.of("id"),
+            60_000_000_000L,
+            new LeaseTerm(0, new Pid(HOST, 1)),
+            LeaseOrigin.UNKNOWN);
     LeaseVersion change = hosted.history.next();
     records.apply(
         new LeaseMessage.End(

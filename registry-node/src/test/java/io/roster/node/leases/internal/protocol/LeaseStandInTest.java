@@ -8,6 +8,7 @@ import com.google.common.collect.ListMultimap;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Pending;
@@ -57,7 +58,7 @@ class LeaseStandInTest {
 
   @Test
   void a_renewal_takes_one_round_and_no_bid() {
-    renewBehindABid(8);
+    renewBehindABid();
     assertThat(sent.get(PEER)).endsWith(new Keep(List.of(KEY), false), new Mark(lastRound));
     assertThat(replies).isEmpty();
 
@@ -67,20 +68,20 @@ class LeaseStandInTest {
   }
 
   @Test
-  void beside_a_released_node_a_renewal_waits_for_its_adoption() {
-    renewBehindABid(7);
-    receive(PEER, new Seen(lastRound));
+  void a_renewal_is_not_confirmed_if_a_peer_reports_an_expiry_in_its_round() {
+    renewBehindABid();
 
-    assertThat(sent.values()).noneMatch(Keep.class::isInstance);
+    receive(PEER, end(false), new Seen(lastRound));
+
     assertThat(replies).isEmpty();
   }
 
   @ParameterizedTest(name = "final: {0}")
   @ValueSource(booleans = {true, false})
   void only_a_final_end_of_the_host_overrides_the_renewal(boolean isFinal) {
-    renewBehindABid(8);
+    renewBehindABid();
     receive(PEER, new Seen(lastRound));
-    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    handle(new ClientLeaseInput.LinkUp(HOST, ClusterFeature.NEWEST));
     assertThat(sent.get(HOST)).contains(new Keep(List.of(KEY), true));
 
     receive(HOST, end(isFinal));
@@ -90,7 +91,7 @@ class LeaseStandInTest {
 
   @Test
   void an_end_that_arrives_during_the_round_prevents_the_confirmation() {
-    renewBehindABid(8);
+    renewBehindABid();
 
     receive(PEER, end(true), new Seen(lastRound));
 
@@ -99,9 +100,9 @@ class LeaseStandInTest {
 
   @Test
   void a_host_that_returns_learns_of_the_renewal_before_it_counts_in_the_round() {
-    renewBehindABid(8);
+    renewBehindABid();
 
-    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    handle(new ClientLeaseInput.LinkUp(HOST, ClusterFeature.NEWEST));
     handle(new ClientLeaseInput.LinkDown(PEER));
     receive(HOST, new Seen(lastRound));
 
@@ -111,7 +112,7 @@ class LeaseStandInTest {
 
   @Test
   void a_peer_tells_the_host_of_the_renewal_and_the_sender_of_an_end() {
-    link(8);
+    link();
     receive(HOST, record("id"));
 
     receive(PEER, new Keep(List.of(KEY), false));
@@ -124,7 +125,7 @@ class LeaseStandInTest {
 
   @Test
   void an_orphan_lasts_one_time_to_live_after_the_renewal() {
-    link(8);
+    link();
     receive(HOST, record("id"));
     handle(new ClientLeaseInput.LinkDown(HOST));
     advance(TTL / 2);
@@ -164,7 +165,7 @@ class LeaseStandInTest {
 
   @Test
   void many_renewals_that_a_busy_host_leaves_waiting_are_confirmed_without_a_bid() {
-    link(8);
+    link();
     receive(HOST, record("id"));
     handle(new ClientLeaseInput.Request(1, new Renew("id")));
     advance(2 * LeaseTimes.PATIENCE);
@@ -179,7 +180,7 @@ class LeaseStandInTest {
 
   @Test
   void an_input_does_not_wait_for_the_review_of_forwarded_requests() {
-    link(7);
+    link();
     receive(HOST, record("id"));
     handle(new ClientLeaseInput.Request(1, new Renew("id")));
     nowNanos += LeaseTimes.REQUEST_TIMEOUT;
@@ -190,7 +191,7 @@ class LeaseStandInTest {
 
   @Test
   void further_renewals_do_not_queue_for_a_host_that_is_behind() {
-    link(8);
+    link();
     receive(HOST, record("first"), record("id"));
     handle(new ClientLeaseInput.Request(1, new Renew("first")));
     handle(new ClientLeaseInput.Evict(2, LeaseKey.of("other")));
@@ -207,7 +208,7 @@ class LeaseStandInTest {
 
   @Test
   void a_round_outlasts_its_timeout_while_the_peer_answers_earlier_ones() {
-    renewBehindABid(8);
+    renewBehindABid();
     long round = lastRound;
     advance(LeaseTimes.ROUND_TIMEOUT - STEP);
     receive(PEER, new Seen(round - 1));
@@ -220,7 +221,7 @@ class LeaseStandInTest {
 
   @Test
   void a_backlog_of_inputs_does_not_hold_the_answer_to_a_round() {
-    link(8);
+    link();
     var mark = new LeaseBatch(1, 1, 0, 0, 0, 0, false, List.of(new Mark(7)));
     assertThat(machine.handle(new ClientLeaseInput.Received(PEER, mark), 0)).isEmpty();
 
@@ -249,7 +250,7 @@ class LeaseStandInTest {
 
   @Test
   void a_late_renewal_does_not_undo_an_expiry_that_is_on_its_way() {
-    link(8);
+    link();
     receive(HOST, record("id"));
     handle(new ClientLeaseInput.RenewMany(1, List.of("id")));
 
@@ -274,7 +275,7 @@ class LeaseStandInTest {
 
   @Test
   void while_all_links_are_new_renewals_need_the_answer_of_each_peer_but_no_round() {
-    link(8);
+    link();
     receive(HOST, record("id"), record("other"), record("doubted"));
     handle(new ClientLeaseInput.RenewMany(1, List.of("id", "other", "doubted")));
 
@@ -289,7 +290,7 @@ class LeaseStandInTest {
 
   @Test
   void a_single_renewal_also_needs_only_those_answers() {
-    link(8);
+    link();
     receive(HOST, record("id"));
     handle(new ClientLeaseInput.Request(1, new Renew("id")));
 
@@ -302,11 +303,11 @@ class LeaseStandInTest {
 
   @Test
   void those_answers_do_not_count_if_the_host_has_linked_since_the_question() {
-    handle(new ClientLeaseInput.LinkUp(PEER, 8));
+    handle(new ClientLeaseInput.LinkUp(PEER, ClusterFeature.NEWEST));
     receive(PEER, record("id"));
     handle(new ClientLeaseInput.RenewMany(1, List.of("id")));
 
-    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    handle(new ClientLeaseInput.LinkUp(HOST, ClusterFeature.NEWEST));
     answerAhead(PEER, new Done());
 
     assertThat(replies).isEmpty();
@@ -314,7 +315,7 @@ class LeaseStandInTest {
 
   @Test
   void an_answer_for_too_few_leases_confirms_none() {
-    link(8);
+    link();
     receive(HOST, record("id"), record("other"));
     handle(new ClientLeaseInput.RenewMany(1, List.of("id", "other")));
 
@@ -326,7 +327,7 @@ class LeaseStandInTest {
 
   @Test
   void a_peer_gets_no_more_questions_while_4096_are_unanswered() {
-    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    handle(new ClientLeaseInput.LinkUp(HOST, ClusterFeature.NEWEST));
     receive(HOST, record("id"));
     for (int ticket = 0; ticket < 4_100; ticket++) {
       handle(new ClientLeaseInput.Request(ticket, new Renew("id")));
@@ -342,7 +343,7 @@ class LeaseStandInTest {
   @ParameterizedTest
   @ValueSource(ints = {24, 200})
   void records_cross_in_each_round_trip_although_renewals_fill_the_window(int questions) {
-    var channel = new LeaseChannel(PEER, 8, (usual, _) -> usual);
+    var channel = new LeaseChannel(PEER, ClusterFeature.NEWEST, (usual, _) -> usual);
     channel.restart(1, () -> Collections.nCopies(10_000, record("id")).forEach(channel::add));
     var question = new KeepAhead(1, Collections.nCopies(512, KEY));
 
@@ -358,7 +359,7 @@ class LeaseStandInTest {
 
   @Test
   void an_end_that_arrives_before_those_answers_prevents_the_confirmation() {
-    link(8);
+    link();
     receive(HOST, record("id"));
     handle(new ClientLeaseInput.RenewMany(1, List.of("id")));
 
@@ -371,9 +372,9 @@ class LeaseStandInTest {
 
   @Test
   void such_a_question_and_its_answer_overtake_the_records_of_a_new_session() {
-    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    handle(new ClientLeaseInput.LinkUp(HOST, ClusterFeature.NEWEST));
     receive(HOST, IntStream.range(0, 3_000).mapToObj(i -> record("id" + i)).toArray(Copy[]::new));
-    handle(new ClientLeaseInput.LinkUp(PEER, 8));
+    handle(new ClientLeaseInput.LinkUp(PEER, ClusterFeature.NEWEST));
 
     handle(new ClientLeaseInput.RenewMany(1, List.of("id1")));
     receive(PEER, new KeepAhead(7, List.of(LeaseKey.of("id2"), LeaseKey.of("unknown"))));
@@ -391,17 +392,18 @@ class LeaseStandInTest {
   }
 
   private void host() {
-    handle(new ClientLeaseInput.LinkUp(PEER, 8));
+    handle(new ClientLeaseInput.LinkUp(PEER, ClusterFeature.NEWEST));
     handle(new ClientLeaseInput.Open(1, "id", TTL, LeaseOrigin.UNKNOWN));
     receive(PEER, new Seen(lastRound));
   }
 
-  private void link(int protocol) {
-    List.of(HOST, PEER).forEach(it -> handle(new ClientLeaseInput.LinkUp(it, protocol)));
+  private void link() {
+    List.of(HOST, PEER)
+        .forEach(it -> handle(new ClientLeaseInput.LinkUp(it, ClusterFeature.NEWEST)));
   }
 
-  private void renewBehindABid(int protocol) {
-    link(protocol);
+  private void renewBehindABid() {
+    link();
     receive(HOST, record("first"), record("id"));
     handle(new ClientLeaseInput.LinkDown(HOST));
     handle(new ClientLeaseInput.Request(1, new Renew("first")));
@@ -409,7 +411,8 @@ class LeaseStandInTest {
   }
 
   private static Copy record(String id) {
-    return new LeaseRecord(LeaseKey.of(id), TTL, new LeaseTerm(0, new Pid(HOST, id.length())))
+    return new LeaseRecord(
+            LeaseKey.of(id), TTL, new LeaseTerm(0, new Pid(HOST, id.length())), LeaseOrigin.UNKNOWN)
         .header(true);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.leases.internal.message.LeaseBatch;
@@ -15,6 +16,8 @@ import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseMessage.Head;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,14 +34,18 @@ class StaleTermTest {
   private final ClientLeases machine = new ClientLeases(SELF, new UnlimitedResources(SELF), 0);
   private final List<LeaseMessage> sent = new ArrayList<>();
   private final Copy resigned =
-      new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, new LeaseTerm(0, new Pid(PEER, 1)).vacated())
+      new LeaseRecord(
+              LeaseKey.of("id"),
+              TTL_NANOS,
+              new LeaseTerm(0, new Pid(PEER, 1)).vacated(),
+              LeaseOrigin.UNKNOWN)
           .header(false);
   private long received;
 
   @BeforeEach
   void bid() {
     handle(new ClientLeaseInput.Member(PEER, true));
-    handle(new ClientLeaseInput.LinkUp(PEER, 6));
+    handle(new ClientLeaseInput.LinkUp(PEER, ClusterFeature.NEWEST));
     receive(resigned);
     handle(new ClientLeaseInput.Request(1, new Renew("id")));
   }
@@ -50,8 +57,8 @@ class StaleTermTest {
     }
     LeaseTerm current =
         sent.stream()
-            .filter(Copy.class::isInstance)
-            .map(Copy.class::cast)
+            .filter(Head.class::isInstance)
+            .map(it -> ((Head) it).copy())
             .toList()
             .getLast()
             .promised();
