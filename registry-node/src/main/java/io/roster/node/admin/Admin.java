@@ -51,6 +51,7 @@ public final class Admin implements AutoCloseable {
   private final RouteTable routes;
   private final CertificateExpiry expiry;
   private final NodeReadiness checks;
+  private final PeerChannel peers;
   private final LiveView view;
   private final NodeMetrics metrics;
   private final NodeScans scans;
@@ -72,7 +73,8 @@ public final class Admin implements AutoCloseable {
     part = Part.start(parts.system(), "admin");
     checks = new NodeReadiness(parts);
     picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
-    view = new LiveView(parts, checks, expiry, picture);
+    peers = new PeerChannel(parts.transport());
+    view = new LiveView(parts, checks, expiry, picture, peers);
     metrics = new NodeMetrics(parts.services().meters(), options.name().value());
   }
 
@@ -82,9 +84,7 @@ public final class Admin implements AutoCloseable {
     var messages = new JsonMessages(messageTypes, parts.services().types());
     var failures = parts.fleet().admin().failures();
     var adapted = new StoreRoutes(routes, parts.fleet().admin());
-    var peers = new PeerChannel(parts.transport());
-    StandardRoutes.install(
-        adapted, view, name -> failures.find(new ProcessName(name)), peers::commits, parts::log);
+    StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)), parts::log);
     routes.get("/quorum", _ -> parts.quorum());
     new ProcessRoutes(view).install(routes);
     NodeProbe.install(routes, parts, view, scans);
@@ -106,7 +106,7 @@ public final class Admin implements AutoCloseable {
     var overview = new RegistryOverview(parts, history);
     overview.install(routes);
     metrics.install(parts.services().registry(), overview::lockCount);
-    startPicture(peers, history);
+    startPicture(history);
     expiry.watch(part);
     server = AdminServer.start(options, routes);
     port = server.port();
@@ -118,14 +118,14 @@ public final class Admin implements AutoCloseable {
         });
   }
 
-  private void startPicture(PeerChannel peers, ClusterHistory history) {
+  private void startPicture(ClusterHistory history) {
     routes.get(
         "/picture", it -> picture.update(it.number("incarnation", 0), it.number("version", 0)));
     new WorkerTypeRoutes(parts, picture, peers).install(routes);
     var peerRoutes = new PeerRoutes(options.name(), peers);
     peerRoutes.offer(ClusterHistory.RECALL, history::recall);
     peerRoutes.install(routes);
-    peers.listen(picture::onLoad, peerRoutes::answer);
+    peers.listen(picture::onLoad, picture::onUsage, peerRoutes::answer);
     picture.start(new LoadSampler(metrics.totals(), scans), peers);
   }
 

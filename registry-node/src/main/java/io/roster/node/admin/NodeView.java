@@ -1,6 +1,7 @@
 package io.roster.node.admin;
 
 import io.roster.node.admin.picture.Verdict;
+import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.fleet.Fleet;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -139,6 +140,7 @@ public interface NodeView {
    * @param linked whether this node has a link to it; true for this node
    * @param inArbiter whether this node's Hazelcast member lists it
    * @param arbiterReady whether it reports that its Hazelcast member has joined
+   * @param commit of its build; empty, like {@code commitDate}, unless it is this or a linked node
    */
   record MemberRow(
       String name,
@@ -156,7 +158,9 @@ public interface NodeView {
       int weight,
       List<String> roles,
       int protocolOldest,
-      int protocolNewest) {
+      int protocolNewest,
+      String commit,
+      String commitDate) {
 
     /** The state of a node that Hazelcast lists but gossip does not know. */
     public static final String UNKNOWN = "unknown";
@@ -164,16 +168,17 @@ public interface NodeView {
     /** The state of a Hazelcast member that belongs to no node. */
     public static final String FOREIGN = "foreign";
 
-    public static MemberRow unknown(String name, long incarnation, boolean linked) {
-      return inHazelcastAlone(name, incarnation, UNKNOWN, linked);
+    public static MemberRow unknown(
+        String name, long incarnation, boolean linked, SourceCommit commit) {
+      return inHazelcastAlone(name, incarnation, UNKNOWN, linked, commit);
     }
 
     public static MemberRow foreign(String address) {
-      return inHazelcastAlone(address, 0, FOREIGN, false);
+      return inHazelcastAlone(address, 0, FOREIGN, false, SourceCommit.UNKNOWN);
     }
 
     private static MemberRow inHazelcastAlone(
-        String name, long incarnation, String state, boolean linked) {
+        String name, long incarnation, String state, boolean linked, SourceCommit commit) {
       return new MemberRow(
           name,
           incarnation,
@@ -190,7 +195,9 @@ public interface NodeView {
           0,
           List.of(),
           1,
-          1);
+          1,
+          commit.hash(),
+          commit.date());
     }
 
     public boolean isForeign() {

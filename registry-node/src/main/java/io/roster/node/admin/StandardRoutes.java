@@ -1,16 +1,16 @@
 package io.roster.node.admin;
 
 import com.google.common.collect.Iterators;
-import io.roster.core.identity.NodeId;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.NodeView.ConflictRow;
 import io.roster.node.admin.NodeView.KeptStateRow;
+import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.MoveRow;
 import io.roster.node.admin.NodeView.WorkerRow;
+import io.roster.node.admin.internal.AdminGson;
 import io.roster.node.admin.internal.list.ListBatches;
 import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.list.ListQuery;
-import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.fleet.internal.host.report.WorkerFailures.Failures;
 import io.roster.node.log.internal.LogHealth;
 import java.util.List;
@@ -44,15 +44,12 @@ final class StandardRoutes {
       AdminRoutes routes,
       NodeView view,
       Function<String, Optional<Failures>> failures,
-      Supplier<Map<NodeId, SourceCommit>> peerCommits,
       Supplier<Optional<LogHealth>> log) {
     routes.get("/health/live", _ -> Map.of("live", true));
     routes.get(
         "/health/ready",
         request -> ready(view, request.number("voting", 0) == 0 ? Optional.empty() : log.get()));
-    routes.get(
-        "/members",
-        request -> ListedMembers.page(view.members(), peerCommits.get(), log.get(), request));
+    routes.get("/members", request -> members(view.members(), log.get(), request));
     routes.get("/verdict", _ -> view.verdict());
     routes.get("/names/{name}/process", request -> process(view, request.segment("name")));
     routes.get("/workers", request -> workers(view, request, failures));
@@ -64,6 +61,26 @@ final class StandardRoutes {
         new ListPager<>(
             KeptStateRow.class, KeptStateRow::worker, it -> it.worker() + " " + it.id());
     routes.get("/kept-states", request -> states.answer(request, view.keptStates().stream()));
+  }
+
+  private static Object members(
+      NodeView.Members all, Optional<LogHealth> log, AdminRoutes.Request request) {
+    return new ListPager<>(MemberRow.class, MemberRow::name, StandardRoutes::key)
+        .answer(request, all.members().stream())
+        .inside(
+            rows -> {
+              var body = AdminGson.COMPACT.toJsonTree(all).getAsJsonObject();
+              body.add("members", AdminGson.COMPACT.toJsonTree(rows));
+              log.ifPresent(it -> body.add("log", AdminGson.COMPACT.toJsonTree(it)));
+              return body;
+            });
+  }
+
+  /** Hazelcast may still list an earlier incarnation of a member. */
+  private static String key(MemberRow row) {
+    return row.state().equals(MemberRow.UNKNOWN)
+        ? row.name() + "#" + row.incarnation()
+        : row.name();
   }
 
   private static Object workers(

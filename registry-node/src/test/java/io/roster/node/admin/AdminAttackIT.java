@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -51,8 +50,7 @@ class AdminAttackIT {
     var options = NodeOptions.loopback("a");
 
     var routes = new RouteTable();
-    StandardRoutes.install(
-        routes, new FixedNodeView(), _ -> Optional.empty(), Map::of, Optional::empty);
+    StandardRoutes.install(routes, new FixedNodeView(), _ -> Optional.empty(), Optional::empty);
     routes.post("/echo", AdminRoutes.Request::body);
     var security =
         ClusterSecurity.of(new Secret("known to nodes alone")).withCertificates(certificates);

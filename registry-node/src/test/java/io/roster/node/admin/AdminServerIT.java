@@ -163,7 +163,7 @@ class AdminServerIT {
   @Test
   void a_path_that_is_taken_is_refused() {
     var routes = new RouteTable();
-    StandardRoutes.install(routes, view, _ -> Optional.empty(), Map::of, Optional::empty);
+    StandardRoutes.install(routes, view, _ -> Optional.empty(), Optional::empty);
 
     assertThatThrownBy(() -> routes.get("/members", _ -> ""))
         .isInstanceOf(IllegalArgumentException.class)
@@ -277,7 +277,7 @@ class AdminServerIT {
 
   private RouteTable routes() {
     var routes = new RouteTable();
-    StandardRoutes.install(routes, view, _ -> Optional.empty(), Map::of, () -> log);
+    StandardRoutes.install(routes, view, _ -> Optional.empty(), () -> log);
     metrics.install(routes, view);
     routes.get("/shop/orders", request -> new String[] {"order " + request.number("n", 1)});
     routes.post("/shop/orders", request -> Map.of("bytes", request.body().length()));

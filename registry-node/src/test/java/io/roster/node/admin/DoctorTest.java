@@ -259,6 +259,8 @@ class DoctorTest {
         1,
         List.of(),
         old,
-        young);
+        young,
+        "",
+        "");
   }
 }

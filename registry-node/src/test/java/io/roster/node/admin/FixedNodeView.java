@@ -49,7 +49,9 @@ final class FixedNodeView implements NodeView {
             1,
             List.of(),
             1,
-            2);
+            2,
+            "",
+            "");
     return new Members("a", 1, List.of(self), viewsDisagreeMs == 0, viewsDisagreeMs, 0, 0);
   }
 

@@ -49,7 +49,7 @@ class NameHistoryTest {
 
   private static List<Owner> owners(List<RosterNode> nodes, String name) {
     var recalled = nodes.stream().map(it -> NameHistory.of(it.system()).recall(List.of(name)));
-    return HistoryReport.of(recalled.toList(), List.of(), List.of()).owners();
+    return HistoryReport.of(recalled.toList(), List.of()).owners();
   }
 
   private static void expect(List<RosterNode> nodes, String name, String... patterns) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A node's budget of bytes. The components are JSON keys, and part of a {@link UsageFrame}.
+ * A node's budget of bytes. The components are JSON keys, and part of an {@link AdminFrame}.
  *
  * @param refused in the last minute, including the {@code dropped}, whose senders were not told
  */

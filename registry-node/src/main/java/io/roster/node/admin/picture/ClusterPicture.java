@@ -8,8 +8,8 @@ import io.roster.core.machine.Part;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.node.admin.picture.AdminFrame.Load;
+import io.roster.node.admin.picture.AdminFrame.Usage;
 import io.roster.node.admin.picture.NodeStatus.State;
-import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.common.internal.meters.DeadLetterCount;
@@ -139,7 +139,6 @@ public final class ClusterPicture {
     parts.membership().subscribe(_ -> observe());
     var _ = parts.names().watchAll((NameEvent.Listener & Inline) this::onName);
     failures.watch((worker, last) -> chronicle.onFailure(worker, last.reason(), last.atMillis()));
-    peers.onUsage(this::onUsage);
     sampleLater(sampler, peers);
   }
 
@@ -148,13 +147,13 @@ public final class ClusterPicture {
     history.add(node.value(), load, System.currentTimeMillis());
   }
 
-  private void onUsage(NodeName node, Usage usage) {
+  public void onUsage(NodeName node, Usage usage) {
     long now = System.currentTimeMillis();
     history.add(node.value(), usage, now);
     types.history().add(usage, now);
     children.add(node, usage.downChildren(), now);
     zombies.add(node, usage.zombies(), now);
-    usage.budget().ifPresent(it -> budgets.add(node.value(), it, now));
+    budgets.add(node.value(), usage.budget(), now);
   }
 
   /** Describes this node's budget. The text starts with {@code warning} after a recent refusal. */
@@ -217,7 +216,7 @@ public final class ClusterPicture {
         () -> {
           sampleLater(sampler, peers); // first, so that sampling continues after a crash
           var usage = usages.sample(slot, budgets.sample(), children.own(), zombies.own());
-          var load = sampler.sample(slot, usage.allTypes().handled());
+          var load = sampler.sample(slot);
           onUsage(self.name(), usage);
           onLoad(self.name(), load);
           peers.broadcast(usage);

@@ -1,10 +1,9 @@
 package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.AdminFrame.Load;
-import io.roster.node.admin.picture.UsageFrame.Resources;
-import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.admin.picture.AdminFrame.Resources;
+import io.roster.node.admin.picture.AdminFrame.Usage;
 import io.roster.node.common.internal.meters.Distribution;
-import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.common.internal.meters.TypeUsage;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,8 +23,6 @@ final class LoadHistory {
 
   /** The loads of other nodes arrive within this time after the end of a slot. */
   private static final long SETTLE_MILLIS = 500;
-
-  private static final long FASTEST_CALL_NANOS = 10_000;
 
   /**
    * One point of the charts. The components are JSON keys.
@@ -96,9 +93,6 @@ final class LoadHistory {
     if (load.messages() > 0) {
       slot.messages.merge(node, load.messages() * 1e3 / SLOT_MILLIS, Double::sum);
     }
-    if (!slot.resources.containsKey(node)) {
-      slot.handled = slot.handled.plus(durationsOf(load));
-    }
     slot.moves += load.moves();
     slot.restarts += load.restarts();
     slot.mailbox += load.mailbox();
@@ -110,19 +104,6 @@ final class LoadHistory {
     Slot slot = slots.computeIfAbsent(timely(number, nowMillis), _ -> new Slot());
     slot.point = null;
     return slot;
-  }
-
-  /**
-   * For a node of an earlier version, which sends no usage. Its buckets are wide and it reports no
-   * maximum, so each call counts with the start of its bucket.
-   */
-  private static Distribution durationsOf(Load load) {
-    var durations = Distribution.EMPTY;
-    for (int i = 0; i < load.calls().size() && i <= NodeMeters.BUCKETS.size(); i++) {
-      long nanos = i == 0 ? FASTEST_CALL_NANOS : NodeMeters.BUCKETS.get(i - 1).toNanos();
-      durations = durations.plus(Distribution.of(nanos, load.calls().get(i)));
-    }
-    return durations;
   }
 
   /** The complete slots, by the time of their end. */

@@ -3,12 +3,8 @@ package io.roster.node.admin.picture;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.roster.node.admin.picture.AdminFrame.Load;
-import io.roster.node.common.internal.meters.Distribution;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Reads how much this node's meters have grown since the last sample. Not thread-safe.
@@ -29,8 +25,7 @@ public final class LoadSampler {
     this.scans = scans;
   }
 
-  /** {@code handled} has the durations of the calls in the slot, at the workers. */
-  Load sample(long slot, Distribution handled) {
+  Load sample(long slot) {
     var before = last;
     last =
         new Totals(
@@ -41,7 +36,6 @@ public final class LoadSampler {
     return new Load(
         slot,
         last.messages - before.messages,
-        inLoadBuckets(handled),
         last.moves - before.moves,
         last.restarts - before.restarts,
         mailboxes.messages(),
@@ -51,18 +45,5 @@ public final class LoadSampler {
   private long sum(String name, String... tags) {
     return (long)
         registry.find(name).tags(tags).counters().stream().mapToDouble(Counter::count).sum();
-  }
-
-  /** Nodes of earlier versions take the durations from the load, in fewer buckets. */
-  private static List<Long> inLoadBuckets(Distribution nanos) {
-    var calls = new ArrayList<Long>();
-    long below = 0;
-    for (Duration bound : NodeMeters.BUCKETS) {
-      long upTo = nanos.countUpTo(bound.toNanos());
-      calls.add(upTo - below);
-      below = upTo;
-    }
-    calls.add(nanos.count() - below);
-    return calls;
   }
 }

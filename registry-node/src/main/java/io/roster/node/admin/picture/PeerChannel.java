@@ -1,11 +1,9 @@
 package io.roster.node.admin.picture;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.codec.CodecException;
-import io.roster.net.codec.TypeCodec;
 import io.roster.net.internal.PendingRequests;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
@@ -13,10 +11,10 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.node.admin.picture.AdminFrame.Ask;
+import io.roster.node.admin.picture.AdminFrame.BuiltFrom;
 import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.AdminFrame.Reply;
-import io.roster.node.admin.picture.UsageFrame.BuiltFrom;
-import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.admin.picture.AdminFrame.Usage;
 import io.roster.node.common.internal.SourceCommit;
 import java.time.Duration;
 import java.util.Map;
@@ -39,24 +37,25 @@ public final class PeerChannel {
   private final Transport transport;
   private final PendingRequests<NodeName, Optional<Reply>> waiting = new PendingRequests<>();
   private final Map<NodeId, SourceCommit> commits = new ConcurrentHashMap<>();
-  private volatile BiConsumer<NodeName, Usage> usages = (_, _) -> {};
 
   public PeerChannel(Transport transport) {
     this.transport = transport;
   }
 
-  /** {@code loads} must not block. {@code asks} runs on a new virtual thread. */
-  public void listen(BiConsumer<NodeName, Load> loads, Function<Ask, Reply> asks) {
+  /** {@code loads} and {@code usages} must not block. {@code asks} runs on a new virtual thread. */
+  public void listen(
+      BiConsumer<NodeName, Load> loads,
+      BiConsumer<NodeName, Usage> usages,
+      Function<Ask, Reply> asks) {
     transport.onLinks(Transport.LinkListener.of(this::sendCommit, this::onDown));
     transport.onFrames(
         Feature.ADMIN,
         (from, frame) -> {
           try {
-            if (offerUsage(from, frame.payload())) {
-              return;
-            }
             switch (AdminFrame.decode(frame.payload())) {
               case Load load -> loads.accept(from.name(), load);
+              case Usage usage -> usages.accept(from.name(), usage);
+              case BuiltFrom(String commit) -> onCommit(from, commit);
               case Ask ask -> Thread.startVirtualThread(() -> send(from.name(), asks.apply(ask)));
               case Reply reply -> onReply(from.name(), reply);
             }
@@ -67,39 +66,21 @@ public final class PeerChannel {
     transport.peers().forEach(this::sendCommit);
   }
 
-  /**
-   * The commits of the linked nodes. Gossip cannot carry them, because older nodes drop new fields.
-   */
-  public Map<NodeId, SourceCommit> commits() {
-    return Map.copyOf(commits);
+  /** Unknown unless it is this node or a linked one. */
+  public SourceCommit commitOf(NodeId node) {
+    return node.equals(transport.self())
+        ? SourceCommit.OWN
+        : commits.getOrDefault(node, SourceCommit.UNKNOWN);
   }
 
   private void sendCommit(NodeId peer) {
-    send(peer.name(), encode(UsageFrame.CODEC, new BuiltFrom(SourceCommit.OWN.line())));
+    send(peer.name(), new BuiltFrom(SourceCommit.OWN.line()));
   }
 
   /** Replies once, because the peer may not have listened yet when the link came up. */
   private void onCommit(NodeId from, String line) {
     if (commits.put(from, SourceCommit.parse(line)) == null) {
       sendCommit(from);
-    }
-  }
-
-  /** {@code listener} must not block. */
-  void onUsage(BiConsumer<NodeName, Usage> listener) {
-    usages = listener;
-  }
-
-  /** Returns false for any other frame. */
-  private boolean offerUsage(NodeId from, ByteString payload) {
-    try {
-      switch (UsageFrame.decode(payload)) {
-        case Usage usage -> usages.accept(from.name(), usage);
-        case BuiltFrom(String commit) -> onCommit(from, commit);
-      }
-      return true;
-    } catch (CodecException _) {
-      return false;
     }
   }
 
@@ -118,15 +99,8 @@ public final class PeerChannel {
     }
   }
 
-  void broadcast(Load load) {
-    broadcast(encode(AdminFrame.CODEC, load));
-  }
-
-  void broadcast(Usage usage) {
-    broadcast(encode(UsageFrame.CODEC, usage));
-  }
-
-  private void broadcast(Frame frame) {
+  void broadcast(AdminFrame message) {
+    Frame frame = encode(message);
     transport.peers().forEach(peer -> send(peer.name(), frame));
   }
 
@@ -142,16 +116,16 @@ public final class PeerChannel {
   }
 
   private boolean send(NodeName peer, AdminFrame message) {
-    return send(peer, encode(AdminFrame.CODEC, message));
+    return send(peer, encode(message));
   }
 
   private boolean send(NodeName peer, Frame frame) {
     return transport.send(peer, Lane.control(), frame) instanceof Sent.Queued;
   }
 
-  private static Frame encode(TypeCodec codec, Object message) {
+  private static Frame encode(AdminFrame message) {
     try {
-      return new Frame(Feature.ADMIN, codec.encode(message));
+      return new Frame(Feature.ADMIN, AdminFrame.CODEC.encode(message));
     } catch (CodecException e) {
       throw new IllegalArgumentException("cannot send to another node: " + e.getMessage(), e);
     }

@@ -3,7 +3,7 @@ package io.roster.node.admin.picture;
 import static io.roster.node.admin.picture.LoadHistory.SLOT_MILLIS;
 import static io.roster.node.admin.picture.LoadHistory.SPAN_MILLIS;
 
-import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.admin.picture.AdminFrame.Usage;
 import io.roster.node.common.internal.meters.Distribution;
 import io.roster.node.common.internal.meters.TypeUsage;
 import java.util.ArrayList;

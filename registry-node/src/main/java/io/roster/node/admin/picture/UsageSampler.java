@@ -1,8 +1,8 @@
 package io.roster.node.admin.picture;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.roster.node.admin.picture.UsageFrame.Resources;
-import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.admin.picture.AdminFrame.Resources;
+import io.roster.node.admin.picture.AdminFrame.Usage;
 import io.roster.node.common.internal.meters.NodeMeters;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
@@ -26,7 +26,7 @@ final class UsageSampler {
         meters.storeWrites.drain(),
         meters.storeReads.drain(),
         meters.endSlot(),
-        Optional.of(budget),
+        budget,
         downChildren,
         zombies);
   }

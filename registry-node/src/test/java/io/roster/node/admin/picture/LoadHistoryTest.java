@@ -3,13 +3,10 @@ package io.roster.node.admin.picture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.AdminFrame.Load;
-import io.roster.node.admin.picture.UsageFrame.Resources;
-import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.admin.picture.AdminFrame.Resources;
+import io.roster.node.admin.picture.AdminFrame.Usage;
 import io.roster.node.common.internal.meters.Distribution;
-import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.common.internal.meters.TypeUsage;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +18,8 @@ class LoadHistoryTest {
 
   @Test
   void the_loads_of_all_nodes_form_one_point_even_if_a_clock_is_wrong() {
-    history.add("a", load(9, 98, 0), 20_000);
-    history.add("b", load(5_000, 2, 10), 20_100);
+    history.add("a", load(9, 98), 20_000);
+    history.add("b", load(5_000, 2), 20_100);
 
     assertThat(history.points(20_100)).isEmpty();
     assertThat(history.points(21_000).values())
@@ -44,11 +41,10 @@ class LoadHistoryTest {
             nanos,
             Distribution.EMPTY,
             Map.of("cart", cart),
-            Optional.empty(),
+            new BudgetStatus(0, 0, 0, 0, List.of()),
             Optional.empty(),
             Optional.empty()),
         20_000);
-    history.add("a", load(9, 100, NodeMeters.BUCKETS.size()), 20_000);
 
     var point = history.points(21_000).values().iterator().next();
 
@@ -61,27 +57,15 @@ class LoadHistoryTest {
   }
 
   @Test
-  void the_calls_of_a_node_without_usages_count_with_the_start_of_their_bucket() {
-    history.add("old", load(9, 100, 10), 20_000);
-
-    assertThat(history.points(21_000).values())
-        .map(LoadHistory.Point::p99)
-        .singleElement()
-        .satisfies(p99 -> assertThat(p99).isBetween(80.0, 100.0));
-  }
-
-  @Test
   void fifteen_minutes_are_kept() {
     for (long slot = 0; slot < 1_000; slot++) {
-      history.add("a", load(slot, 1, 0), (slot + 1) * LoadHistory.SLOT_MILLIS);
+      history.add("a", load(slot, 1), (slot + 1) * LoadHistory.SLOT_MILLIS);
     }
 
     assertThat(history.points(Long.MAX_VALUE)).hasSize(450).containsKey("2000000");
   }
 
-  private static Load load(long slot, long calls, int bucket) {
-    var buckets = new ArrayList<>(Collections.nCopies(NodeMeters.BUCKETS.size() + 1, 0L));
-    buckets.set(bucket, calls);
-    return new Load(slot, calls, buckets, 1, 2, 7, 5);
+  private static Load load(long slot, long messages) {
+    return new Load(slot, messages, 1, 2, 7, 5);
   }
 }

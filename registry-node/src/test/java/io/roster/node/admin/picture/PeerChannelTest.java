@@ -7,7 +7,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.node.common.internal.SourceCommit;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -25,28 +24,28 @@ class PeerChannelTest {
       var b = new PeerChannel(network.join(B, inbox::add, _ -> false));
       listen(a);
       network.link(A.name(), B.name());
-      assertThat(commitsAt(a)).isEmpty();
+      assertThat(commitAt(a, B)).isSameAs(SourceCommit.UNKNOWN);
 
       listen(b);
-      assertThat(commitsAt(a)).isEqualTo(Map.of(B, SourceCommit.OWN));
-      assertThat(commitsAt(b)).isEqualTo(Map.of(A, SourceCommit.OWN));
+      assertThat(commitAt(a, B)).isEqualTo(SourceCommit.OWN);
+      assertThat(commitAt(b, A)).isEqualTo(SourceCommit.OWN);
 
       network.cut(A.name(), B.name());
-      assertThat(commitsAt(a)).isEmpty();
+      assertThat(commitAt(a, B)).isSameAs(SourceCommit.UNKNOWN);
 
       network.link(A.name(), B.name());
-      assertThat(commitsAt(a)).isEqualTo(Map.of(B, SourceCommit.OWN));
+      assertThat(commitAt(a, B)).isEqualTo(SourceCommit.OWN);
     }
   }
 
-  private Map<NodeId, SourceCommit> commitsAt(PeerChannel channel) {
+  private SourceCommit commitAt(PeerChannel channel, NodeId node) {
     while (!inbox.isEmpty()) {
       inbox.remove().run();
     }
-    return channel.commits();
+    return channel.commitOf(node);
   }
 
   private static void listen(PeerChannel channel) {
-    channel.listen((_, _) -> {}, ask -> new AdminFrame.Reply(ask.id(), 404, ""));
+    channel.listen((_, _) -> {}, (_, _) -> {}, ask -> new AdminFrame.Reply(ask.id(), 404, ""));
   }
 }

@@ -3,11 +3,12 @@ package io.roster.node.admin.picture;
 import static io.roster.node.common.internal.meters.Distribution.EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.node.admin.picture.AdminFrame.Resources;
+import io.roster.node.admin.picture.AdminFrame.Usage;
 import io.roster.node.admin.picture.TypeHistory.Figures;
-import io.roster.node.admin.picture.UsageFrame.Resources;
-import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.common.internal.meters.Distribution;
 import io.roster.node.common.internal.meters.TypeUsage;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class TypeHistoryTest {
             EMPTY,
             EMPTY,
             types,
-            Optional.empty(),
+            new BudgetStatus(0, 0, 0, 0, List.of()),
             Optional.empty(),
             Optional.empty());
     history.add(usage, (slot + 1) * LoadHistory.SLOT_MILLIS);

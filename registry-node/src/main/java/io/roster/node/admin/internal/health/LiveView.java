@@ -16,7 +16,9 @@ import io.roster.net.wire.ReleasedPeers;
 import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView;
 import io.roster.node.admin.picture.ClusterPicture;
+import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.admin.picture.Verdict;
+import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.common.internal.Words;
 import io.roster.node.config.HostPort;
 import io.roster.node.fleet.KeptStates.KeptState;
@@ -40,7 +42,11 @@ import java.util.stream.Stream;
 
 /** Reads the members, names and workers from the parts of a running node, for operators. */
 public record LiveView(
-    NodeParts parts, NodeReadiness checks, CertificateExpiry expiry, ClusterPicture picture)
+    NodeParts parts,
+    NodeReadiness checks,
+    CertificateExpiry expiry,
+    ClusterPicture picture,
+    PeerChannel peers)
     implements NodeView {
 
   /** The nodes in this node's Hazelcast cluster, with the master first. */
@@ -81,7 +87,8 @@ public record LiveView(
                     MemberRow.unknown(
                         id.name().value(),
                         id.incarnation(),
-                        parts.transport().peers().contains(id)));
+                        parts.transport().peers().contains(id),
+                        peers.commitOf(id)));
     var rows =
         Stream.of(
                 known.stream().map(it -> row(it, inArbiter, pulse)),
@@ -200,6 +207,7 @@ public record LiveView(
     var id = member.id();
     var metadata = member.metadata();
     boolean isSelf = id.equals(parts.system().node());
+    SourceCommit commit = peers.commitOf(id);
     return new MemberRow(
         id.name().value(),
         id.incarnation(),
@@ -218,7 +226,9 @@ public record LiveView(
             .filter(it -> !it.equals(ReleasedPeers.MEMORY_STORE_ROLE))
             .toList(),
         metadata.protocols().oldest(),
-        metadata.protocols().newest());
+        metadata.protocols().newest(),
+        commit.hash(),
+        commit.date());
   }
 
   private static NameRow row(Claim claim) {

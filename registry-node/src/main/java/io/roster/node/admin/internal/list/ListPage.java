@@ -19,7 +19,7 @@ import java.util.function.Function;
 public record ListPage<R>(
     Iterable<R> rows, Optional<String> next, Optional<Function<List<R>, Object>> envelope) {
 
-  /** Tells a command that this node has not ignored its filters, as older nodes do. */
+  /** The command of release 7 refuses a filtered list without it. */
   public static final String HEADER = "Roster-List";
 
   ListPage(Iterable<R> rows, Optional<String> next) {

@@ -42,7 +42,7 @@ public record ListPager<R>(
   }
 
   /** The components of a record, or the column "name" for {@code String}. */
-  public static List<String> columnsOf(Class<?> type) {
+  private static List<String> columnsOf(Class<?> type) {
     return type.isRecord()
         ? Stream.of(type.getRecordComponents()).map(RecordComponent::getName).toList()
         : List.of("name");

@@ -38,7 +38,7 @@ public record ClusterHistory(NodeParts parts, PeerChannel peers) {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int NAMES_MAX = 500;
 
-  record Replies(List<Recalled> recalled, List<String> silent, List<String> old) {}
+  record Replies(List<Recalled> recalled, List<String> silent) {}
 
   public void install(AdminRoutes routes) {
     routes.get(
@@ -85,7 +85,7 @@ public record ClusterHistory(NodeParts parts, PeerChannel peers) {
     List<OwnerNote> states =
         kept.join().notes().stream().filter(it -> names.contains(it.name())).toList();
     replies.recalled().add(ofStore(states, isCut || kept.join().truncated()));
-    return HistoryReport.of(replies.recalled(), replies.silent(), replies.old());
+    return HistoryReport.of(replies.recalled(), replies.silent());
   }
 
   /** Only the store knows them all, and it may be away. */
@@ -130,14 +130,13 @@ public record ClusterHistory(NodeParts parts, PeerChannel peers) {
                 Thread::startVirtualThread));
       }
     }
-    var replies = new Replies(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    var replies = new Replies(new ArrayList<>(), new ArrayList<>());
     replies.recalled.add(recall(question));
     pending.forEach(
         (node, reply) -> {
           switch (reply.join().orElse(null)) {
             case Reply it when it.status() == 200 ->
                 replies.recalled.add(Json.read(JsonParser.parseString(it.json()), Recalled.class));
-            case Reply it when it.status() == 404 -> replies.old.add(node);
             case null, default -> replies.silent.add(node);
           }
         });

@@ -129,18 +129,17 @@ public final class ExportRoutes {
       }
     }
     access().applyHold(hold, passivates);
-    boolean hasOldNodes = false;
     for (var asked : replies.entrySet()) {
       Optional<AdminFrame.Reply> reply = asked.getValue().join();
       int status = reply.map(AdminFrame.Reply::status).orElse(0);
-      hasOldNodes |= status == 404;
       checkState(
-          status == 200 || status == 404,
+          status == 200,
           "expected node %s to hold the workers, got: %s",
           asked.getKey(),
           reply.map(AdminFrame.Reply::json).orElse("no reply"));
     }
-    return Map.of("name", hold.value(), "oldNodes", hasOldNodes);
+    // The command of release 7 fails without the second key.
+    return Map.of("name", hold.value(), "oldNodes", false);
   }
 
   private Object applyHere(Request request) throws StoreException, InterruptedException {

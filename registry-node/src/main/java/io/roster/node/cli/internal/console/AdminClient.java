@@ -42,9 +42,8 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
    * A response.
    *
    * @param link the header with the next page of a list, or empty
-   * @param hasFilters whether the route knows the filters of lists
    */
-  record Response(JsonElement body, String link, boolean hasFilters) {}
+  record Response(JsonElement body, String link) {}
 
   /** A client for a node on this machine, with the token in its file if it has one. */
   public static AdminClient local(HostPort admin) {
@@ -130,9 +129,7 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
             connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
           }
           return new Response(
-              read(connection),
-              Objects.requireNonNullElse(connection.getHeaderField("Link"), ""),
-              connection.getHeaderField("Roster-List") != null);
+              read(connection), Objects.requireNonNullElse(connection.getHeaderField("Link"), ""));
         });
   }
 

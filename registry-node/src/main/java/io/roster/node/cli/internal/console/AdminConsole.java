@@ -166,8 +166,7 @@ public final class AdminConsole {
     for (var row : rows) {
       table.row(
           keys.stream()
-              .map(key -> row.getAsJsonObject().get(key))
-              .map(cell -> cell == null ? "" : cell.getAsString()) // an older node has fewer keys
+              .map(key -> row.getAsJsonObject().get(key).getAsString())
               .map(cell -> cell.isEmpty() ? "-" : cell)
               .toArray());
     }

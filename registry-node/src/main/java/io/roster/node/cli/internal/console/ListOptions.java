@@ -98,9 +98,6 @@ public final class ListOptions {
     Integer wanted = limit;
     while (true) {
       var response = client.getPage(path + query(from, wanted));
-      if ((isFiltered() || after != null) && !response.hasFilters()) {
-        throw CommandFailure.failed("expected a node that can filter lists, got: an older one");
-      }
       JsonElement body = response.body();
       var found = (member.isEmpty() ? body : body.getAsJsonObject().get(member)).getAsJsonArray();
       rows.addAll(found);

@@ -1,6 +1,5 @@
 package io.roster.node.cli.internal.launch;
 
-import com.google.common.base.Strings;
 import io.roster.node.admin.NodeView.ConflictRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.internal.list.ListQuery;
@@ -50,8 +49,7 @@ record NodeHoldings(
         .forEach(it -> owned.put(Claim.LOCK_PREFIX + it.lock(), Long.toString(it.token())));
     var leased = new HashMap<String, Leased>();
     for (var row : admin.rows("/leases?limit=" + ListQuery.NO_LIMIT, ListedLease.class)) {
-      String holderNode = Strings.nullToEmpty(row.holderNode()); // an older node has none
-      var holder = new ClaimHolder(row.holder(), holderNode, row.address(), row.key());
+      var holder = new ClaimHolder(row.holder(), row.holderNode(), row.address(), row.key());
       var lease = new Leased(holder, row.heldHere(), Duration.ofMillis(row.ttlMs()));
       Stream.concat(row.names().stream(), row.locks().stream().map(Claim.LOCK_PREFIX::concat))
           .forEach(name -> leased.put(name, lease));

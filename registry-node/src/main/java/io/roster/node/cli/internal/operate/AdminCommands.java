@@ -19,7 +19,6 @@ import io.roster.node.names.internal.history.ClaimHolder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
-import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,14 +64,12 @@ public final class AdminCommands {
         });
   }
 
-  /** An older node has fewer keys, and knows only the host of a lease. */
   private static ClaimHolder holderOf(JsonObject row) {
-    BinaryOperator<String> text = (key, other) -> row.has(key) ? row.get(key).getAsString() : other;
     return new ClaimHolder(
-        text.apply("holder", text.apply("pid", text.apply("owner", ""))),
-        text.apply("holderNode", text.apply("node", "")),
-        text.apply("holderAddress", ""),
-        text.apply("lease", ""));
+        row.get("holder").getAsString(),
+        row.get("holderNode").getAsString(),
+        row.get("holderAddress").getAsString(),
+        row.get("lease").getAsString());
   }
 
   /** A table has the node of the holder, where the JSON has the host of a lease. */
@@ -105,8 +102,7 @@ public final class AdminCommands {
             "status",
             "mailbox",
             "handled");
-    // An older node lacks the route.
-    admin.client().find(ProcessRoutes.ZOMBIES, ZombieList.class).ifPresent(it -> print(admin, it));
+    print(admin, admin.client().value(ProcessRoutes.ZOMBIES, ZombieList.class));
     return code;
   }
 
@@ -134,14 +130,13 @@ public final class AdminCommands {
   }
 
   private static void addNextWaiters(JsonObject lock) {
-    if (lock.get("waiters") instanceof JsonArray waiters) { // an older node has none
-      String next =
-          waiters.asList().stream()
-              .limit(WAITERS_SHOWN)
-              .map(it -> holderOf(it.getAsJsonObject()).label())
-              .collect(Collectors.joining(", "));
-      lock.addProperty("next", waiters.size() > WAITERS_SHOWN ? next + ", ..." : next);
-    }
+    JsonArray waiters = lock.getAsJsonArray("waiters");
+    String next =
+        waiters.asList().stream()
+            .limit(WAITERS_SHOWN)
+            .map(it -> holderOf(it.getAsJsonObject()).label())
+            .collect(Collectors.joining(", "));
+    lock.addProperty("next", waiters.size() > WAITERS_SHOWN ? next + ", ..." : next);
   }
 
   @Command(description = "Shows the process groups, or the members of one.")

@@ -110,7 +110,7 @@ public final class MembersCommand implements RosterCommand {
             "commit");
     for (var row : listed) {
       var member = Json.read(row, NodeView.MemberRow.class);
-      var cells = ObjectArrays.concat(cells(members, member), commit(row.getAsJsonObject()));
+      var cells = ObjectArrays.concat(cells(members, member), commit(member));
       if (members.isIntruder(member)) {
         table.wrong(cells);
       } else {
@@ -175,10 +175,8 @@ public final class MembersCommand implements RosterCommand {
     };
   }
 
-  /** The rows of an older node lack these keys. */
-  private static String commit(JsonObject row) {
-    String hash = row.has("commit") ? row.get("commit").getAsString() : "";
-    return hash.isEmpty() ? "-" : hash + " " + row.get("commitDate").getAsString();
+  private static String commit(NodeView.MemberRow member) {
+    return member.commit().isEmpty() ? "-" : member.commit() + " " + member.commitDate();
   }
 
   private static String arbiter(NodeView.MemberRow member) {

@@ -13,7 +13,6 @@ import io.roster.node.names.internal.history.OwnerEnd;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -64,16 +63,11 @@ public final class HistoryCommand implements RosterCommand {
     admin.print(
         "Owners that ended before %s (%s) may be missing."
             .formatted(time(report.sinceMs()), ZoneId.systemDefault()));
-    printNodes("Nodes that did not reply: ", report.silentNodes());
-    printNodes("Nodes that are too old to have a history: ", report.oldNodes());
+    if (!report.silentNodes().isEmpty()) {
+      admin.print("Nodes that did not reply: " + String.join(", ", report.silentNodes()));
+    }
     if (report.truncated()) {
       admin.print("The store did not reply, so the kept states of a worker may be missing.");
-    }
-  }
-
-  private void printNodes(String heading, List<String> nodes) {
-    if (!nodes.isEmpty()) {
-      admin.print(heading + String.join(", ", nodes));
     }
   }
 

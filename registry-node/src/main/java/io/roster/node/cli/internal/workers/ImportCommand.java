@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,8 +46,6 @@ public final class ImportCommand implements RosterCommand {
 
   private static final int EXAMPLES_MAX = 10;
   private static final String HOLDS = "/stored-workers/holds";
-  private static final String OLD_NODES =
-      "warning: nodes of an earlier version can start workers before the import is complete";
 
   @Mixin private AdminConsole admin;
 
@@ -83,7 +80,7 @@ public final class ImportCommand implements RosterCommand {
     // A wrong address or token fails at once.
     JsonArray holds =
         onlyChecks
-            ? null
+            ? new JsonArray()
             : client.get(ExportCommand.FREEZE).getAsJsonObject().getAsJsonArray("holds");
     ExportTally checked;
     try (var channel = FileChannel.open(file)) {
@@ -113,21 +110,12 @@ public final class ImportCommand implements RosterCommand {
         client
             .upload(HOLDS + "?replace=" + replaces, names.bytes()::writeTo, ExportCommand.TIMEOUT)
             .getAsJsonObject();
-    if (hold.get("oldNodes").getAsBoolean()) {
-      admin.note(OLD_NODES);
-    }
     return hold.get("name").getAsString();
   }
 
-  /** {@code holds} are those of earlier imports; null if the node is too old to have any. */
-  private void sendAll(
-      AdminClient client, FileChannel channel, long workers, @Nullable JsonArray holds) {
+  /** {@code holds} are those of earlier imports. */
+  private void sendAll(AdminClient client, FileChannel channel, long workers, JsonArray holds) {
     try {
-      if (holds == null) {
-        admin.note(OLD_NODES);
-        sendParts(client, channel);
-        return;
-      }
       String hold = hold(client, read(channel, "preparing"), workers);
       sendParts(client, channel);
       if (!replaces || different == 0) {

@@ -1,7 +1,6 @@
 package io.roster.node.cli.internal.workers;
 
 import com.google.common.base.CharMatcher;
-import com.google.common.base.Strings;
 import com.google.gson.JsonElement;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.internal.workers.WorkerReports.Content;
@@ -90,8 +89,7 @@ record WorkerText(PrintWriter out) {
 
   private static String period(TimerRow timer) {
     String period = timer.periodMs() == 0 ? "-" : Duration.ofMillis(timer.periodMs()).toString();
-    boolean isCalendar = !Strings.isNullOrEmpty(timer.cron()); // an older node lacks the key
-    return (isCalendar ? timer.cron() + " " + timer.zone() : period)
+    return (timer.cron().isEmpty() ? period : timer.cron() + " " + timer.zone())
         + (timer.latestOnly() ? ", latest only" : "");
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  */
 public record Distribution(Map<Integer, Long> counts, long max) {
 
-  /** Inclusive upper bounds. They contain {@link NodeMeters#BUCKETS}. */
+  /** Inclusive upper bounds. Nodes exchange the numbers of the buckets. */
   private static final long[] BOUNDS =
       LongStream.iterate(1, scale -> scale * 10)
           .limit(11)
@@ -57,16 +57,7 @@ public record Distribution(Map<Integer, Long> counts, long max) {
   }
 
   public long count() {
-    return countUpTo(Long.MAX_VALUE);
-  }
-
-  /** The number of values up to the end of the bucket of {@code bound}. */
-  public long countUpTo(long bound) {
-    int last = bucketOf(bound);
-    return counts.entrySet().stream()
-        .filter(bucket -> bucket.getKey() <= last)
-        .mapToLong(Map.Entry::getValue)
-        .sum();
+    return counts.values().stream().mapToLong(Long::longValue).sum();
   }
 
   public Distribution plus(Distribution other) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMs earlier ends may be missing
  * @param truncated whether some owners did not fit, or the kept states could not be read
  * @param silentNodes the members that did not reply, including the dead ones
- * @param oldNodes those whose release has no history
+ * @param oldNodes always empty. The command of release 7 fails without it
  */
 public record HistoryReport(
     List<Owner> owners,
@@ -57,13 +57,6 @@ public record HistoryReport(
       String holderNode,
       String holderAddress) {
 
-    /** An older node leaves out the holder. */
-    public Owner {
-      holder = Objects.requireNonNullElse(holder, owner);
-      holderNode = Objects.requireNonNullElse(holderNode, node);
-      holderAddress = Objects.requireNonNullElse(holderAddress, "");
-    }
-
     /** See {@link ClaimHolder#place}. */
     public String place() {
       return new ClaimHolder(holder, holderNode, holderAddress, "").place();
@@ -75,7 +68,7 @@ public record HistoryReport(
   }
 
   /** Merges the notes of at least one node. */
-  public static HistoryReport of(List<Recalled> nodes, List<String> silent, List<String> old) {
+  public static HistoryReport of(List<Recalled> nodes, List<String> silent) {
     // A node that has never known a lease takes its process for another owner.
     Set<Pid> leases =
         nodes.stream()
@@ -110,7 +103,7 @@ public record HistoryReport(
         nodes.stream().mapToLong(Recalled::sinceMs).min().orElseThrow(),
         nodes.stream().anyMatch(Recalled::truncated),
         silent,
-        old);
+        List.of());
   }
 
   /** The names of these notes, beginning with the first of each node. */

@@ -1,7 +1,6 @@
 package io.roster.node.names.internal.history;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.Strings;
 import com.google.common.collect.ComparisonChain;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -42,12 +41,6 @@ public record OwnerNote(
       String holderAddress,
       long token,
       long sinceMs) {
-
-    /** An older node leaves out the holder's node and address. */
-    public Grant {
-      holderNode = Strings.nullToEmpty(holderNode);
-      holderAddress = Strings.nullToEmpty(holderAddress);
-    }
 
     /** It lacks the key of a lease. */
     public ClaimHolder claimHolder() {

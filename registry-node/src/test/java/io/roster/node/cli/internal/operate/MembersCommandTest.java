@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.internal.AdminGson;
+import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.log.internal.LogHealth;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,9 @@ class MembersCommandTest {
         1,
         List.of(),
         1,
-        1);
+        1,
+        "",
+        "");
   }
 
   @Test
@@ -99,7 +102,8 @@ class MembersCommandTest {
   void a_member_that_needs_no_hazelcast_is_not_starting() {
     var row =
         new MemberRow(
-            "b", 7, "alive", 5, 1_234, "", "", true, "", false, false, false, 1, List.of(), 1, 1);
+            "b", 7, "alive", 5, 1_234, "", "", true, "", false, false, false, 1, List.of(), 1, 1,
+            "", "");
 
     assertThat(text(new Members("a", 7, List.of(row), true, 0, 0, 0)))
         .containsPattern("1\\.2 ms +up +- ")
@@ -147,7 +151,7 @@ class MembersCommandTest {
 
   @Test
   void a_node_that_gossip_does_not_know_is_an_intruder_after_ten_seconds() {
-    var unknown = MemberRow.unknown("x", 5, false);
+    var unknown = MemberRow.unknown("x", 5, false, SourceCommit.UNKNOWN);
 
     assertThat(disagreeingFor(9_900, unknown).isIntruder(unknown)).isFalse();
     assertThat(disagreeingFor(10_000, unknown).isIntruder(unknown)).isTrue();
@@ -164,7 +168,9 @@ class MembersCommandTest {
         new Members(
             "a",
             7,
-            List.of(member("a", "alive", 2, -1), MemberRow.unknown("a", 5, false)),
+            List.of(
+                member("a", "alive", 2, -1),
+                MemberRow.unknown("a", 5, false, SourceCommit.UNKNOWN)),
             false,
             4_200,
             0,
@@ -181,15 +187,14 @@ class MembersCommandTest {
   @Test
   void a_row_ends_with_the_commit_and_its_date_if_the_node_knows_them() {
     var alive = member("a", "alive", 2, -1);
-    var members = new Members("a", 7, List.of(alive, alive, alive), true, 0, 0, 0);
+    var members = new Members("a", 7, List.of(alive, alive), true, 0, 0, 0);
     JsonArray rows = rows(members);
     rows.get(0).getAsJsonObject().addProperty("commit", "0123abcd");
     rows.get(0).getAsJsonObject().addProperty("commitDate", "2026-03-04");
-    rows.get(1).getAsJsonObject().addProperty("commit", "");
 
-    assertThat(MembersCommand.text(members, rows).lines().limit(4))
+    assertThat(MembersCommand.text(members, rows).lines().limit(3))
         .map(line -> line.replaceAll(".*  ", ""))
-        .containsExactly("commit", "0123abcd 2026-03-04", "-", "-");
+        .containsExactly("commit", "0123abcd 2026-03-04", "-");
   }
 
   @Test

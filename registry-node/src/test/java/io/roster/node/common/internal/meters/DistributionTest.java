@@ -57,7 +57,7 @@ class DistributionTest {
     all = all.plus(recorder.drain());
 
     assertThat(all.count()).isEqualTo(count);
-    assertThat(all.countUpTo(1_500)).isEqualTo(count);
+    assertThat(all.counts().keySet()).allMatch(it -> it <= Distribution.bucketOf(1_500));
     assertThat(all.max()).isEqualTo(1_499);
   }
 }

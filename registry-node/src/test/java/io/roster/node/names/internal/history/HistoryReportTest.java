@@ -2,12 +2,9 @@ package io.roster.node.names.internal.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
-import io.roster.node.admin.Json;
 import io.roster.node.names.internal.history.HistoryReport.Owner;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,7 +21,7 @@ class HistoryReportTest {
 
   private static List<Owner> owners(OwnerNote... notes) {
     var recalled = new NameHistory.Recalled("a", List.of(notes), 0, false);
-    return HistoryReport.of(List.of(recalled), List.of(), List.of()).owners();
+    return HistoryReport.of(List.of(recalled), List.of()).owners();
   }
 
   @Test
@@ -36,13 +33,9 @@ class HistoryReportTest {
 
   @Test
   void one_node_that_knows_where_a_holder_runs_is_enough_and_its_silence_is_told() {
-    var ofOlderNode = new JsonObject();
-    ofOlderNode.add("pid", JsonParser.parseString(Json.line(OWNER)));
-    ofOlderNode.addProperty("isLease", true);
-    ofOlderNode.addProperty("holder", "web");
     var recalled =
         Stream.of(
-                Json.read(ofOlderNode, OwnerNote.Grant.class),
+                new OwnerNote.Grant(OWNER, 0, true, "web", "", "", 0, 0),
                 new OwnerNote.Grant(OWNER, 0, true, "web", "c", "", 0, 0))
             .map(it -> new OwnerNote("one", it, 200, OwnerEnd.NONE, "", false))
             .map(
@@ -51,7 +44,7 @@ class HistoryReportTest {
                         it.grant().holderNode().isEmpty() ? "b" : "a", List.of(it), 0, false))
             .toList();
 
-    assertThat(HistoryReport.of(recalled, List.of("c"), List.of()).owners())
+    assertThat(HistoryReport.of(recalled, List.of("c")).owners())
         .singleElement()
         .returns("b", Owner::node)
         .returns("c", Owner::place)
