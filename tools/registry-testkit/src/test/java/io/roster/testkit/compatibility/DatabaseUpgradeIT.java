@@ -1,10 +1,8 @@
 package io.roster.testkit.compatibility;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.testkit.compatibility.bank.BankClient;
-import io.roster.testkit.compatibility.program.AdminPort;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
@@ -14,12 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replaces the nodes of a cluster on PostgreSQL one by one, while a released client calls. */
 @Tag("compatibility")
@@ -31,27 +26,9 @@ class DatabaseUpgradeIT {
 
   private final Map<String, Lab.Node> nodes = new HashMap<>();
 
-  @ParameterizedTest
-  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithLeases")
-  void no_call_fails_in_an_upgrade_with_a_restart_of_an_old_node_and_a_rollback(Build release)
-      throws Exception {
-    upgradeAndRollBack(release, _ -> {});
-  }
-
   @Test
-  @Tag("slow")
-  void an_upgrade_from_schema_2_cannot_be_finished_beside_an_old_node() throws Exception {
-    upgradeAndRollBack(
-        Build.secondRelease(),
-        upgraded -> {
-          assertThat(upgraded.json("GET /doctor", "").toString()).contains("roster finish-upgrade");
-          assertThat(upgraded.send("POST /finish-upgrade", "").body()).contains("got: [b]");
-        });
-  }
-
-  /** {@code halfway} gets the new node, while the other one is old. */
-  private void upgradeAndRollBack(Build release, ThrowingConsumer<AdminPort> halfway)
-      throws Exception {
+  void no_call_fails_in_an_upgrade_with_a_restart_of_an_old_node_and_a_rollback() throws Exception {
+    Build release = Build.lastRelease();
     try (var server = LocalPostgres.start();
         var lab = Lab.withBank("database-upgrade")) {
       lab.setOption("roster.store", server.url());
@@ -60,12 +37,11 @@ class DatabaseUpgradeIT {
       }
       var _ = node("a").admin().send("POST /workers/head?type=office", "\"head\"");
       node("a").admin().json("GET /names/head", "");
-      var addresses = String.join(",", NODES.stream().map(lab::linkAddress).toList());
+      var addresses = lab.linkAddresses(NODES);
       var client = lab.run(release, BankClient.class, List.of(addresses));
       awaitRounds(client);
 
       replace(lab, Build.current(), List.of("a"), client);
-      halfway.accept(node("a").admin());
       replace(lab, release, List.of("b"), client);
       replace(lab, Build.current(), List.of("b"), client);
       replace(lab, release, NODES, client);

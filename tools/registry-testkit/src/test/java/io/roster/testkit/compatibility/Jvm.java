@@ -23,6 +23,14 @@ record Jvm(Process process, Path out, Path log) {
     process.getOutputStream().flush();
   }
 
+  /** Tells a client the name of a step, which it prints once its checks have passed. */
+  void check(String step) throws IOException {
+    tell(step);
+    Lab.patiently("the step " + step)
+        .failFast("the client has failed, see " + log, () -> !process.isAlive())
+        .until(() -> lines().contains(step));
+  }
+
   /** Waits for the exit code 0, and returns all lines. */
   List<String> awaitSuccess() throws IOException, InterruptedException {
     assertThat(process.waitFor(Lab.DEADLINE)).as("has exited, see %s", log).isTrue();

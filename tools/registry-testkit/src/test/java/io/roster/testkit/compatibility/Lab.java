@@ -2,11 +2,15 @@ package io.roster.testkit.compatibility;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.roster.node.cli.internal.launch.ChildJvm;
+import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.ReadyLine;
@@ -29,7 +33,7 @@ import org.awaitility.core.ConditionFactory;
 
 /**
  * Runs nodes and the classes of the packages below this one in JVMs on the jars of any build. Each
- * package is compiled against the oldest given release that has its API.
+ * package is compiled against the last release.
  */
 final class Lab implements AutoCloseable {
 
@@ -45,6 +49,7 @@ final class Lab implements AutoCloseable {
   private final Path options;
   private final ChildProcesses children = ChildProcesses.open();
   private final FreePorts ports = new FreePorts();
+  private final ListMultimap<String, String> jvmOptions = ArrayListMultimap.create();
   private int started;
 
   /** A started {@code roster node}. */
@@ -64,29 +69,38 @@ final class Lab implements AutoCloseable {
     var parent = Files.createDirectories(Path.of("target/compatibility").toAbsolutePath());
     folder = Files.createTempDirectory(parent, name + "-");
     options = Files.writeString(folder.resolve("node.conf"), PATIENT_OPTIONS);
-    compilePackageOf(AdminPort.class, Build.releases().getFirst());
+    compilePackageOf(AdminPort.class);
   }
 
   /** Its nodes run {@link Account}s. */
   static Lab withBank(String name) throws IOException {
     var lab = new Lab(name);
-    lab.compilePackageOf(Account.class, Build.releasesWithStores().getFirst());
+    lab.compilePackageOf(Account.class);
     return lab;
   }
 
   /** Its nodes run {@link Customer}s. */
   static Lab withCustomers(String name) throws IOException {
     var lab = new Lab(name);
-    lab.compilePackageOf(Customer.class, Build.releasesWithLeases().getFirst());
+    lab.compilePackageOf(Customer.class);
     return lab;
   }
 
   /** It also runs the programs beside {@link ServiceClient}. */
   static Lab withServices(String name) throws IOException {
     var lab = withCustomers(name);
-    lab.compilePackageOf(ServiceClient.class, Build.releasesWithElections().getFirst());
-    Collections.rotate(lab.programs, 1); // the last one is the nodes' module, and this has none
+    lab.compileClients(ServiceClient.class);
     return lab;
+  }
+
+  /** Adds a package without changing the nodes' module, which is the last program. */
+  void compileClients(Class<?> member) throws IOException {
+    compilePackageOf(member);
+    Collections.swap(programs, programs.size() - 2, programs.size() - 1);
+  }
+
+  void compilePackageOf(Class<?> member) throws IOException {
+    compilePackageOf(member, Build.lastRelease());
   }
 
   void compilePackageOf(Class<?> member, Build release) throws IOException {
@@ -105,6 +119,13 @@ final class Lab implements AutoCloseable {
             .formatted(
                 key, ConfigValueFactory.fromAnyRef(value).render(ConfigRenderOptions.concise()));
     Files.writeString(options, line, StandardOpenOption.APPEND);
+  }
+
+  /** These nodes, if they start afterwards, reach each other through the result. */
+  RelayNetwork openNetwork(List<String> nodes) throws IOException {
+    var network = RelayNetwork.open(Maps.toMap(nodes, ports::of));
+    nodes.forEach(node -> jvmOptions.put(node, network.jvmOption(node)));
+    return network;
   }
 
   static ConditionFactory patiently(String what) {
@@ -147,6 +168,10 @@ final class Lab implements AutoCloseable {
     return "127.0.0.1:" + (ports.of(node) + 100);
   }
 
+  String linkAddresses(List<String> nodes) {
+    return String.join(",", nodes.stream().map(this::linkAddress).toList());
+  }
+
   Path dataDirectory(String node) {
     return folder.resolve("data-" + node);
   }
@@ -165,6 +190,7 @@ final class Lab implements AutoCloseable {
             .options(List.of("@" + build.jvmArguments(), JvmLaunch.NODE_LOGGING))
             .options(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"))
             .options(List.of("-Duser.home=" + folder))
+            .options(jvmOptions.get(name))
             .withhold(variable -> variable.startsWith("ROSTER_"));
     var file = "%02d-%s-%s".formatted(++started, build.label(), name);
     var out = folder.resolve(file + ".out");

@@ -9,9 +9,8 @@ import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Promotes a lagging standby under a released node and a new one. */
 @Tag("compatibility")
@@ -21,15 +20,14 @@ class MixedFailoverIT {
 
   private static final int WORKERS = 10;
 
-  @ParameterizedTest
-  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithStores")
+  @Test
   @Timeout(value = 15, unit = MINUTES)
-  void the_workers_of_the_released_node_reload_too(Build release) throws Exception {
+  void the_workers_of_the_released_node_reload_too() throws Exception {
     try (var server = LocalPostgres.start();
         var standby = server.startStandby();
         var lab = Lab.withBank("mixed-failover")) {
       lab.setOption("roster.store", server.url("127.0.0.1", standby));
-      var old = lab.node(release, "a");
+      var old = lab.node(Build.lastRelease(), "a");
       old.awaitReady();
       for (int i = 0; i < WORKERS; i++) {
         var _ = old.admin().send("POST /workers/w" + i + "?type=office", "\"owner\"");

@@ -1,6 +1,9 @@
 package io.roster.testkit.compatibility;
 
 import static io.roster.testkit.compatibility.Lab.patiently;
+import static io.roster.testkit.compatibility.program.AdminPort.call;
+import static io.roster.testkit.compatibility.program.AdminPort.escaped;
+import static io.roster.testkit.compatibility.program.AdminPort.rows;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +38,7 @@ class MixedSplitIT {
   void each_acknowledged_write_is_in_its_worker_or_in_a_kept_state(boolean isLoneNodeOld)
       throws Exception {
     try (var lab = new Lab("split")) {
-      var old = Build.releases().getLast();
+      var old = Build.lastRelease();
       var a = start(lab, old, "a");
       var b = start(lab, Build.current(), "b");
       var lone = start(lab, isLoneNodeOld ? old : Build.current(), "c");
@@ -84,6 +87,7 @@ class MixedSplitIT {
           .until(
               () ->
                   rows(node.admin().json("GET /members", "").getAsJsonObject().get("members"))
+                      .stream()
                       .filter(it -> isTrue(it, "inArbiter"))
                       .count(),
               members -> members == size);
@@ -92,7 +96,7 @@ class MixedSplitIT {
 
   private static void write(Lab.Node node, long number) {
     for (var worker : WORKERS) {
-      node.admin().json(call(worker, "Add"), "{\"number\":" + number + "}");
+      node.admin().add(worker, number);
     }
   }
 
@@ -101,7 +105,7 @@ class MixedSplitIT {
     var states = new ArrayList<List<Long>>();
     var book = admin.json(call(worker, "Read"), "").getAsJsonObject().getAsJsonObject("reply");
     states.add(numbers(book.get("numbers")));
-    rows(admin.json("GET /kept-states", ""))
+    rows(admin.json("GET /kept-states", "")).stream()
         .filter(it -> it.get("worker").getAsString().equals(worker))
         .map(it -> "GET /kept-states/%s/%s".formatted(escaped(worker), it.get("id").getAsString()))
         .map(request -> numbers(admin.json(request, "").getAsJsonObject().get("state")))
@@ -111,18 +115,6 @@ class MixedSplitIT {
 
   private static List<Long> numbers(JsonElement array) {
     return array.getAsJsonArray().asList().stream().map(JsonElement::getAsLong).toList();
-  }
-
-  private static String call(String worker, String type) {
-    return "POST /names/%s/call?type=ledger.%s".formatted(escaped(worker), type);
-  }
-
-  private static String escaped(String worker) {
-    return worker.replace("/", "%2F");
-  }
-
-  private static Stream<JsonObject> rows(JsonElement array) {
-    return array.getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject);
   }
 
   private static boolean isTrue(JsonObject row, String key) {

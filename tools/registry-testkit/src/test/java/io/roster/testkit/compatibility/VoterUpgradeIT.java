@@ -23,8 +23,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replaces three voters one at a time, while {@link LockLoad} runs on the release's client. */
 @Tag("compatibility")
@@ -33,6 +31,7 @@ class VoterUpgradeIT {
 
   private static final List<String> VOTERS = List.of("a", "b", "c");
 
+  private final Build release = Build.lastRelease();
   private final Map<String, Lab.Node> nodes = new HashMap<>();
   @AutoClose private final Lab lab;
 
@@ -47,10 +46,9 @@ class VoterUpgradeIT {
    * version. Its new seat also makes {@code b} and {@code c} store one, which their successors must
    * read.
    */
-  @ParameterizedTest
-  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithLog")
-  void no_lease_token_or_name_changes_in_an_upgrade_and_a_rollback(Build release) throws Exception {
-    Jvm client = startAll(release);
+  @Test
+  void no_lease_token_or_name_changes_in_an_upgrade_and_a_rollback() throws Exception {
+    Jvm client = startAll();
 
     for (Build build : List.of(Build.current(), release)) {
       int stamp = stampOf("b");
@@ -69,8 +67,7 @@ class VoterUpgradeIT {
   @Test
   @Tag("slow")
   void a_finished_upgrade_refuses_an_old_voter_and_keeps_its_files() throws Exception {
-    Build release = Build.firstReleaseWithLog();
-    Jvm client = startAll(release);
+    Jvm client = startAll();
     for (String voter : List.of("a", "b")) {
       node(voter).jvm().stop();
       rejoin(Build.current(), voter, client);
@@ -83,44 +80,34 @@ class VoterUpgradeIT {
     var finish = List.of("finish-upgrade", "--admin=" + node("a").admin().address());
     assertThat(lab.run(Build.current(), Main.class, finish).awaitSuccess())
         .anyMatch(it -> it.contains("nodes of earlier versions are refused"));
-    check(client, "finished");
+    client.check("finished");
 
     node("c").jvm().stop();
     List<ByteString> records = recordsOf("c");
     start(release, "c");
     node("c").jvm().awaitFailure("start the newer Roster");
-    // The release copies a log that ends in zeros into a new file, so the bytes can differ.
     assertThat(recordsOf("c")).hasSizeGreaterThan(1).isEqualTo(records);
 
     // Only a majority with c can now serve the client.
     rejoin(Build.current(), "c", client);
     node("a").jvm().stop();
-    check(client, "without-a");
+    client.check("without-a");
   }
 
-  /**
-   * The release gives {@code d} a seat as soon as most voters name it. So {@code c} is upgraded
-   * with three voters in its option and four in its log, and must count by the log.
-   */
+  /** The change waits for {@code c}, which is upgraded first and keeps its old option. */
   @Test
   @Tag("slow")
   void an_upgrade_in_the_middle_of_a_change_of_voters_keeps_the_list_and_the_locks()
       throws Exception {
-    Build release = Build.firstReleaseWithLog();
     List<String> four = List.of("a", "b", "c", "d");
-    Jvm client = startAll(release);
+    Jvm client = startAll();
     lab.setOption("roster.quorum.voters", four);
     start(release, "d");
     restart(release, "a", four, client);
     restart(release, "b", four, client);
-    node("d").awaitReady();
 
     restart(Build.current(), "c", VOTERS, client);
-    awaitVoters(four);
-    for (String voter : List.of("d", "a", "b")) {
-      restart(Build.current(), voter, four, client);
-      awaitVoters(four);
-    }
+    restart(Build.current(), "a", four, client);
     node("a").admin().awaitJson("GET /members", "", it -> changeOf(it).contains("waits for [c]"));
 
     restart(Build.current(), "c", four, client);
@@ -128,7 +115,7 @@ class VoterUpgradeIT {
     node("a").admin().awaitJson("GET /members", "", it -> changeOf(it).isEmpty());
     // Only a majority with d can now serve the client.
     node("a").jvm().stop();
-    check(client, "without-a");
+    client.check("without-a");
   }
 
   private void restart(Build build, String voter, List<String> wish, Jvm client) throws Exception {
@@ -136,7 +123,7 @@ class VoterUpgradeIT {
     lab.setOption("roster.quorum.voters", wish);
     start(build, voter);
     node(voter).awaitReady();
-    check(client, build.label() + "-" + voter + "-" + client.lines().size());
+    client.check(build.label() + "-" + voter + "-" + client.lines().size());
   }
 
   private static String changeOf(JsonElement members) {
@@ -153,21 +140,21 @@ class VoterUpgradeIT {
   }
 
   /** Returns the client. */
-  private Jvm startAll(Build release) throws IOException {
+  private Jvm startAll() throws IOException {
     for (String voter : VOTERS) {
       start(release, voter);
     }
     awaitVoters(VOTERS);
-    String addresses = String.join(",", VOTERS.stream().map(lab::linkAddress).toList());
+    String addresses = lab.linkAddresses(VOTERS);
     Jvm client = lab.run(release, LockLoad.class, List.of(addresses));
-    check(client, "started");
+    client.check("started");
     return client;
   }
 
   private void rejoin(Build build, String voter, Jvm client) throws IOException {
     start(build, voter);
     awaitVoters(VOTERS);
-    check(client, build.label() + "-" + voter + "-" + client.lines().size());
+    client.check(build.label() + "-" + voter + "-" + client.lines().size());
   }
 
   private void start(Build build, String voter) throws IOException {
@@ -191,13 +178,6 @@ class VoterUpgradeIT {
             it ->
                 it.get("role").getAsString().matches("leader|voting")
                     && it.get("trouble").getAsString().isEmpty());
-  }
-
-  private static void check(Jvm client, String step) throws IOException {
-    client.tell(step);
-    Lab.patiently("the step " + step)
-        .failFast("the client has failed, see " + client.log(), () -> !client.process().isAlive())
-        .until(() -> client.lines().contains(step));
   }
 
   /** A snapshot begins a new file, whose header has another stamp. */

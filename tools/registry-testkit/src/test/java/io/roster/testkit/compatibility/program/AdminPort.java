@@ -57,14 +57,25 @@ public record AdminPort(String address) {
 
   /** Repeats {@code GET path} until its rows meet the condition. */
   public JsonElement awaitRows(String path, Predicate<List<JsonObject>> condition) {
-    return awaitJson(
-        "GET " + path,
-        "",
-        json ->
-            condition.test(
-                json.getAsJsonArray().asList().stream()
-                    .map(JsonElement::getAsJsonObject)
-                    .toList()));
+    return awaitJson("GET " + path, "", json -> condition.test(rows(json)));
+  }
+
+  public static List<JsonObject> rows(JsonElement array) {
+    return array.getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject).toList();
+  }
+
+  /** Repeats the call to a worker of {@link Ledgers} until it is acknowledged. */
+  public void add(String worker, long number) {
+    json(call(worker, "Add"), "{\"number\":" + number + "}");
+  }
+
+  /** The request that calls a worker of {@link Ledgers} with a message of this type. */
+  public static String call(String worker, String type) {
+    return "POST /names/%s/call?type=ledger.%s&timeout=60000".formatted(escaped(worker), type);
+  }
+
+  public static String escaped(String worker) {
+    return worker.replace("/", "%2F");
   }
 
   /** Declares a worker of {@link Ledgers} that owns its book, and waits until it runs. */

@@ -16,8 +16,7 @@ import java.util.function.Function;
  * A client of {@link Ledgers}. Arguments: {@code write|read ADDRESSES WORKER...}
  *
  * <p>It prints lines of {@code EVENT WORKER NUMBER}. A writer prints {@code acknowledged} or {@code
- * unknown} until it is killed, and {@code waited} with the milliseconds of each call. A reader
- * prints {@code stored} and exits.
+ * unknown} until it is killed. A reader prints {@code stored} and exits.
  */
 public final class LedgerClient {
 
@@ -73,9 +72,7 @@ public final class LedgerClient {
       return;
     }
     long number = ++sent;
-    long startNanos = System.nanoTime();
     CallResult<Long> result = call(reply -> new Ledgers.Add(number, reply));
-    print("waited", Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
     if (result instanceof CallResult.Replied<Long>) {
       acknowledged++;
       print("acknowledged", number);

@@ -6,7 +6,6 @@ import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Workers that store numbers: in a record, a list, a set or a map. */
+/** Workers that store numbers: in a record, a list, a set or a map. Sets and maps can be merged. */
 public final class Ledgers implements RosterModule {
 
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
@@ -25,8 +24,10 @@ public final class Ledgers implements RosterModule {
       List.of(
           WorkerType.perId("book", InBook.class, worker -> new InBook(worker.name().value())),
           WorkerType.perId("list", InList.class, worker -> new InList(worker.name().value())),
-          WorkerType.perId("set", InSet.class, worker -> new InSet(worker.name().value())),
-          WorkerType.perId("map", InMap.class, worker -> new InMap(worker.name().value())));
+          WorkerType.perId("set", InSet.class, worker -> new InSet(worker.name().value()))
+              .withMerge(InSet::merge),
+          WorkerType.perId("map", InMap.class, worker -> new InMap(worker.name().value()))
+              .withMerge(InMap::merge));
 
   static final WorkerType<Book, Message, Owner> DECLARED =
       WorkerType.of("declared", InBook.class, Owner.class, (_, owner) -> new InBook(owner.name()));
@@ -42,10 +43,6 @@ public final class Ledgers implements RosterModule {
 
   public record Read(ReplyTo<Book> reply) implements Message {}
 
-  /** Causes both {@link Mishaps}, for two other workers. */
-  public record Damage(String conflicting, String lost, ReplyTo<Boolean> reply)
-      implements Message {}
-
   @Override
   public void install(ModuleContext context) {
     context.message("ledger", Message.class).worker(DECLARED);
@@ -58,17 +55,11 @@ public final class Ledgers implements RosterModule {
     Book asBook(S state);
 
     @Override
-    default Next<S> handle(Message message, S state) throws IOException {
+    default Next<S> handle(Message message, S state) {
       return switch (message) {
         case Add(var number, var reply) -> {
           reply.reply(number);
           yield Next.proceed(with(state, number));
-        }
-        case Damage(var conflicting, var lost, var reply) -> {
-          Mishaps.keepConflict(conflicting);
-          Mishaps.loseRecord(lost);
-          reply.reply(true);
-          yield Next.proceed(state);
         }
         case Note(var number) -> Next.proceed(with(state, number));
         case Read(var reply) -> {
@@ -116,6 +107,12 @@ public final class Ledgers implements RosterModule {
   }
 
   private record InSet(String owner) implements Ledger<Set<Long>> {
+    static Set<Long> merge(Set<Long> own, Set<Long> other) {
+      var both = new TreeSet<>(own);
+      both.addAll(other);
+      return both;
+    }
+
     @Override
     public Set<Long> initialState() {
       return Set.of();
@@ -136,6 +133,12 @@ public final class Ledgers implements RosterModule {
 
   /** Counts how often each number was added. */
   private record InMap(String owner) implements Ledger<Map<Long, Integer>> {
+    static Map<Long, Integer> merge(Map<Long, Integer> own, Map<Long, Integer> other) {
+      var both = new HashMap<>(own);
+      other.forEach((number, count) -> both.merge(number, count, Math::max));
+      return both;
+    }
+
     @Override
     public Map<Long, Integer> initialState() {
       return Map.of();
