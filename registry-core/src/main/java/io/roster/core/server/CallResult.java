@@ -35,7 +35,7 @@ public sealed interface CallResult<R extends @Nullable Object> {
       case Request.Outcome.ServerEnded(var server, ExitReason reason) ->
           failed(new CallFailure.ServerDown(server, reason));
       case Request.Outcome.TimedOut(var waited) -> failed(new CallFailure.TimedOut(waited));
-      case Request.Outcome.NotSent(String detail) -> failed(new CallFailure.NotSent(detail));
+      case Request.Outcome.NotSent refusal -> failed(new CallFailure.NotSent(refusal.detail()));
       case Request.Outcome.Cancelled() -> failed(new CallFailure.Cancelled());
       case Request.Outcome.Refused(SendResult why) -> failed(CallFailure.of(why));
     };

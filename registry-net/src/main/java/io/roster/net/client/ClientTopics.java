@@ -86,10 +86,10 @@ final class ClientTopics {
     try {
       switch (confirmed.get(CONFIRM_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         case Result.Delivered delivered -> {}
-        case Result.Failure(CallFailure.NotSent notSent) -> {
+        case Result.Failure(CallFailure.NotSent notSent, var code) -> {
           // Not connected. The next connection subscribes.
         }
-        case Result.Failure(CallFailure.Unknown unknown) -> {
+        case Result.Failure(CallFailure.Unknown unknown, var code) -> {
           // The connection was lost. The next connection subscribes.
         }
         case Result other -> throw new IllegalStateException(failed + RosterClient.problem(other));
@@ -129,7 +129,8 @@ final class ClientTopics {
         request(topic)
             .thenAccept(
                 result -> {
-                  if (result instanceof Result.Failure(CallFailure.Overloaded overloaded)) {
+                  if (result
+                      instanceof Result.Failure(CallFailure.Overloaded overloaded, var code)) {
                     connection.after(RETRY_DELAY, () -> update(topic));
                   }
                 });

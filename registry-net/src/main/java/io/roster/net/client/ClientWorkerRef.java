@@ -17,7 +17,8 @@ import java.util.function.Function;
  *
  * @param declaredType the alias of a declared worker's type; empty for a worker with an id
  */
-record ClientWorkerRef<M>(RosterClient client, ProcessName worker, String declaredType)
+record ClientWorkerRef<M>(
+    RosterClient client, ProcessName worker, String declaredType, RosterClient.OnFailure onFailure)
     implements WorkerRef<M> {
 
   @Override
@@ -32,18 +33,20 @@ record ClientWorkerRef<M>(RosterClient client, ProcessName worker, String declar
   @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     var call = client.startCall(target(), declaredType, request, timeout);
-    return RosterClient.await(call.result().thenApply(client::replyOf));
+    return RosterClient.await(call.result().thenApply(result -> client.replyOf(result, onFailure)));
   }
 
   @Override
   public <R> CompletableFuture<CallResult<R>> callAsync(
       Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     var call = client.startCall(target(), declaredType, request, timeout);
-    if (call.result().getNow(null) instanceof Result.Failure(var refusal)) {
-      return CompletableFuture.completedFuture(CallResult.failed(refusal));
+    if (call.result().getNow(null) instanceof Result.Failure refusal) {
+      return CompletableFuture.completedFuture(onFailure.resultOf(refusal));
     }
     var future = new CallerFuture<CallResult<R>>();
-    var unused = call.result().thenAccept(result -> future.complete(() -> client.replyOf(result)));
+    var unused =
+        call.result()
+            .thenAccept(result -> future.complete(() -> client.replyOf(result, onFailure)));
     return future.cancelling(call.cancel());
   }
 

@@ -235,7 +235,7 @@ final class RegistryCalls {
     try {
       return switch (result) {
         case Result.Reply reply -> RegistryWire.REPLIES.decode(reply.value());
-        case Result.Failure(CallFailure failure) ->
+        case Result.Failure(CallFailure failure, var code) ->
             new Failed(problemOf(failure), RosterClient.problem(result));
         case Result.Leaving() -> WatchPolls.MOVED;
         default -> new Failed(Problem.FORBIDDEN, RosterClient.problem(result));

@@ -24,7 +24,6 @@ import io.roster.net.internal.Library;
 import io.roster.net.internal.Unloading;
 import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.ClientPlatform;
-import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.dns.HostLookups;
@@ -109,7 +108,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
     this.listeners = TopicListeners.of(handles);
     ClientPlatform platform = platforms.apply(handles);
-    this.once = new OnceCalls(handles, types, platform.clock(), true);
+    this.once = new OnceCalls(handles, types, platform.clock());
     this.dialer = platform.dialer();
     this.connection =
         new ClientConnection(
@@ -207,13 +206,15 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    return type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id);
+    return type.traits().isExactlyOnce()
+        ? once.wrap(plainRef(type, id, OnceCalls::failedAttempt))
+        : plainRef(type, id, RosterClient::failed);
   }
 
-  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
+  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id, OnFailure onFailure) {
     return type.isPerId()
-        ? new ClientWorkerRef<>(this, type.nameOf(id), "")
-        : new ClientWorkerRef<>(this, new ProcessName(id), type.alias());
+        ? new ClientWorkerRef<>(this, type.nameOf(id), "", onFailure)
+        : new ClientWorkerRef<>(this, new ProcessName(id), type.alias(), onFailure);
   }
 
   @Override
@@ -249,7 +250,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
         Waits.await(request, new Result.Failure(new CallFailure.Unknown("interrupted")));
     return switch (result) {
       case Result.Found(var ids) -> ids;
-      case Result.Failure(CallFailure.NotEncodable(String detail)) ->
+      case Result.Failure(CallFailure.NotEncodable(String detail), var code) ->
           throw new IllegalArgumentException(detail);
       default ->
           throw new IllegalStateException(
@@ -266,9 +267,9 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   /** Explains the response to a search or a subscription that has failed. */
   static String problem(Result result) {
     return switch (result) {
-      case Result.Failure(CallFailure.NotSent(String detail)) -> detail;
-      case Result.Failure(CallFailure.Unknown(String detail)) -> detail;
-      case Result.Failure(CallFailure failure) -> failure.toString();
+      case Result.Failure(CallFailure.NotSent(String detail), var code) -> detail;
+      case Result.Failure(CallFailure.Unknown(String detail), var code) -> detail;
+      case Result.Failure(CallFailure failure, var code) -> failure.toString();
       default -> "unexpected response: " + result;
     };
   }
@@ -290,7 +291,9 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
    */
   public <R> CompletableFuture<CallResult<R>> callAsync(
       ClientTarget to, Function<ReplyTo<R>, ?> request, Duration timeout) {
-    return startCall(to, "", request, timeout).result().thenApply(this::replyOf);
+    return startCall(to, "", request, timeout)
+        .result()
+        .thenApply(result -> replyOf(result, RosterClient::failed));
   }
 
   /** {@code workerType} is empty unless the recipient must be a declared worker of that type. */
@@ -301,17 +304,23 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     return deliver(to, workerType, request.apply(replyTo), timeout, true);
   }
 
-  <R> CallResult<R> replyOf(Result result) {
-    return result instanceof Result.Reply reply ? decode(reply) : failed(result);
+  /** Turns a failure into the result of a call. */
+  interface OnFailure {
+    <R> CallResult<R> resultOf(Result.Failure failure);
   }
 
   @SuppressWarnings("unchecked") // the ReplyTo fixed the type of the reply
-  private <R> CallResult<R> decode(Result.Reply reply) {
+  <R> CallResult<R> replyOf(Result result, OnFailure onFailure) {
+    if (!(result instanceof Result.Reply reply)) {
+      return result instanceof Result.Failure failure
+          ? onFailure.resultOf(failure)
+          : failed(result);
+    }
     try {
       return new CallResult.Replied<>(
           (R) types.decode(reply.type(), reply.value(), alias -> ReplyTo.of(handles, alias)));
     } catch (CodecException e) {
-      return CallResult.failed(FailureCode.unusableReply("decoded", e.getMessage()));
+      return onFailure.resultOf(Result.Failure.ofUnusableReply("decoded", e.getMessage()));
     }
   }
 
@@ -442,7 +451,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
 
   private static <R> CallResult<R> failed(Result result) {
     return CallResult.failed(
-        result instanceof Result.Failure(var failure)
+        result instanceof Result.Failure(var failure, var code)
             ? failure
             : new CallFailure.Unknown("unexpected response: " + result));
   }

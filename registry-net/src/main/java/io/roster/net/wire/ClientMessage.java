@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The messages between a client and its entry node. {@code client.proto} describes the fields. */
 public sealed interface ClientMessage {
@@ -62,7 +63,17 @@ public sealed interface ClientMessage {
 
     record Owner(Optional<Pid> pid) implements Result {}
 
-    record Failure(CallFailure failure) implements Result {}
+    record Failure(CallFailure failure, FailureCode code) implements Result {
+      public Failure(CallFailure failure) {
+        this(failure, FailureCode.OTHER);
+      }
+
+      /** {@code step} is a participle, such as "decoded". */
+      public static Failure ofUnusableReply(String step, @Nullable Object cause) {
+        var failure = new CallFailure.Unknown(FailurePhrases.unusableReply(step) + ": " + cause);
+        return new Failure(failure, FailureCode.REPLY_UNUSABLE);
+      }
+    }
 
     record Members(List<InetSocketAddress> addresses) implements Result {}
 
@@ -82,7 +93,7 @@ public sealed interface ClientMessage {
 
     /** Closes the span of the request that has this result. */
     default void endSpan(Tracing.Span span) {
-      if (this instanceof Failure(var failure)) {
+      if (this instanceof Failure(var failure, var code)) {
         span.fail(failure.toString());
       }
       span.close();

@@ -109,7 +109,8 @@ public final class ClientWire {
         pid.ifPresent(found -> whereabouts.setPid(IdentityWire.toProto(found)));
         proto.setWhereabouts(whereabouts);
       }
-      case Result.Failure(var failure) -> proto.setFailure(encode(failure));
+      case Result.Failure(var failure, FailureCode code) ->
+          proto.setFailure(encode(failure).setCode(Failure.Code.valueOf(code.name())));
       case Result.Members(var addresses) -> {
         var members = Members.newBuilder();
         addresses.forEach(address -> members.addAddresses(encode(address)));
@@ -253,7 +254,7 @@ public final class ClientWire {
                   proto.getWhereabouts().hasPid()
                       ? Optional.of(IdentityWire.fromProto(proto.getWhereabouts().getPid()))
                       : Optional.empty());
-          case FAILURE -> new Result.Failure(decode(proto.getFailure()));
+          case FAILURE -> decodeWithCode(proto.getFailure());
           case MEMBERS -> decode(proto.getMembers());
           case LEAVING -> new Result.Leaving();
           case OFFER ->
@@ -298,6 +299,18 @@ public final class ClientWire {
       published.put(IdentityWire.fromProto(last.getOrigin()), last.getSerial());
     }
     return new Result.Synced(published);
+  }
+
+  private static Result.Failure decodeWithCode(Failure proto) throws WireException {
+    CallFailure failure = decode(proto);
+    return new Result.Failure(
+        failure,
+        switch (proto.getCode()) {
+          case UNSTATED -> FailurePhrases.codeOf(failure);
+          case NODE_UNAVAILABLE -> FailureCode.NODE_UNAVAILABLE;
+          case REPLY_UNUSABLE -> FailureCode.REPLY_UNUSABLE;
+          case OTHER, UNRECOGNIZED -> FailureCode.OTHER;
+        });
   }
 
   private static CallFailure decode(Failure failure) throws WireException {

@@ -10,6 +10,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.junit.Scripted.Message;
+import io.roster.net.client.RosterClient;
 import io.roster.node.RosterNode;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerRef;
@@ -65,6 +66,26 @@ class ExactlyOnceCallsTest {
 
       assertThat(reply.join().orElseThrow()).containsExactly("one", "two");
       assertThat(ids).hasSize(2).containsOnly(ids.getFirst());
+    }
+  }
+
+  /** Without voters, a node that is cut off sends its clients to the working side instead. */
+  @Test
+  void a_client_repeats_a_call_that_its_node_refuses_for_lack_of_the_quorum() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true), type)) {
+      RosterClient client = cluster.client("c");
+      words.write(client.worker(type, "1"), "one");
+      cluster.split("a");
+      cluster.split("b");
+
+      var reply = ask(client.worker(type, "1"), Scripted::replyWords);
+      // Its refusal arrives after that of the first attempt.
+      assertThat(ask(client.worker(words.perId, "1"), Scripted::replyWords).join())
+          .asString()
+          .contains("cut off");
+      cluster.heal();
+
+      assertThat(reply.join().orElseThrow()).containsExactly("one");
     }
   }
 

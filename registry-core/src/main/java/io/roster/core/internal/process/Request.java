@@ -60,8 +60,16 @@ public final class Request extends PendingOutcome {
     /** The request could not be sent, or the connection was lost. */
     record Refused(SendResult why) implements Outcome {}
 
-    /** The server's node rejected the request, which certainly does not run. */
-    record NotSent(String detail) implements Outcome {}
+    /**
+     * The request was rejected, and certainly does not run.
+     *
+     * @param isNodeUnavailable whether this node rejects all such requests, so another may take it
+     */
+    record NotSent(String detail, boolean isNodeUnavailable) implements Outcome {
+      public NotSent(String detail) {
+        this(detail, false);
+      }
+    }
 
     /** The request may have run, or may still run. */
     record TimedOut(Duration waited) implements Outcome {}

@@ -15,6 +15,9 @@ import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.mail.OnceCall;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.FailureCode;
+import io.roster.net.wire.FailurePhrases;
 import io.roster.worker.WorkerRef;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /** Numbers the exactly-once calls of one node or client, and decides on repeats. Thread-safe. */
 public final class OnceCalls {
 
+  /** The failure of a call whose idempotency key belongs to another request. */
+  public static final CallFailure KEY_REUSED = new CallFailure.NotSent(FailurePhrases.REUSED_KEY);
+
   private static final long PAUSE_MILLIS = 5;
   private static final long PAUSE_MILLIS_MAX = 200;
 
@@ -45,21 +51,24 @@ public final class OnceCalls {
   private final MessageTypes types;
   private final LocalCodec<?> local;
   private final InstantSource clock;
-  private final boolean isClient;
   private volatile boolean isClosed;
 
-  public OnceCalls(
-      ProcessSystem system, MessageTypes types, InstantSource clock, boolean isClient) {
+  public OnceCalls(ProcessSystem system, MessageTypes types, InstantSource clock) {
     this.system = system;
     this.types = types;
     this.clock = clock;
-    this.isClient = isClient;
     local = types.unwrap(LocalCodec.class);
   }
 
   /** A reference whose calls are repeated through {@code plain}, which must take any message. */
   public <M> WorkerRef<M> wrap(WorkerRef<Object> plain) {
     return new OnceRef<>(plain, this, "");
+  }
+
+  /** The result of a client's attempt. A {@link CallFailure} alone has no room for the code. */
+  @SuppressWarnings("unchecked") // like OnceCall.Failed, it never reaches the caller as a reply
+  public static <R> CallResult<R> failedAttempt(Result.Failure failure) {
+    return new CallResult.Replied<>((R) failure);
   }
 
   /** Ends all repeats. */
@@ -156,35 +165,41 @@ public final class OnceCalls {
 
     /** The result of the call, or empty if it is repeated. */
     Optional<CallResult<R>> judge(CallResult<R> result) {
-      if (result instanceof CallResult.Replied<?>(OnceCall.Failed(boolean hasRun, String detail))) {
-        return hasRun
-            ? Optional.of(
-                CallResult.failed(new CallFailure.ServerDown(null, new ExitReason.Crashed(detail))))
-            : judge(CallResult.failed(new CallFailure.NotSent(detail)));
-      }
-      if (!(result instanceof CallResult.Failed<R>(CallFailure failure))) {
-        return Optional.of(result);
-      }
+      return switch (result) {
+        case CallResult.Replied<?>(OnceCall.Failed failed) when failed.hasRun() -> {
+          var crash = new ExitReason.Crashed(failed.detail());
+          yield Optional.of(CallResult.failed(new CallFailure.ServerDown(null, crash)));
+        }
+        case CallResult.Replied<?>(OnceCall.Failed failed) ->
+            judge(
+                failed.isKeyReused() ? KEY_REUSED : new CallFailure.NotSent(failed.detail()),
+                FailureCode.OTHER);
+        case CallResult.Replied<?>(Result.Failure(var failure, var code)) -> judge(failure, code);
+        case CallResult.Failed<R>(CallFailure failure) -> judge(failure, FailureCode.OTHER);
+        default -> Optional.of(result);
+      };
+    }
+
+    private Optional<CallResult<R>> judge(CallFailure failure, FailureCode code) {
       mayHaveRun |= !failure.certainlyNotRun();
       repeats++;
       boolean hasTime =
           rest().compareTo(pause()) > 0
               && System.nanoTime() - startNanos < OnceCall.SPAN_MAX.toNanos();
-      return hasTime && !isClosed && isWorthRepeating(failure)
+      return hasTime && !isClosed && isWorthRepeating(failure, code)
           ? Optional.empty()
           : Optional.of(giveUp(failure));
     }
 
-    private boolean isWorthRepeating(CallFailure failure) {
+    private boolean isWorthRepeating(CallFailure failure, FailureCode code) {
       return switch (failure) {
         case CallFailure.ServerDown(var server, ExitReason.StateUnreachable unreachable) ->
             mayHaveRun;
         case CallFailure.Overloaded overloaded -> mayHaveRun;
         case CallFailure.ServerDown down -> true;
         case CallFailure.ConnectionLost lost -> true;
-        case CallFailure.Unknown unknown -> FailureCode.of(failure) != FailureCode.REPLY_UNUSABLE;
-        case CallFailure.NotSent notSent ->
-            mayHaveRun || (isClient && FailureCode.of(failure) == FailureCode.NODE_UNAVAILABLE);
+        case CallFailure.Unknown unknown -> code != FailureCode.REPLY_UNUSABLE;
+        case CallFailure.NotSent notSent -> mayHaveRun || code == FailureCode.NODE_UNAVAILABLE;
         default -> false;
       };
     }

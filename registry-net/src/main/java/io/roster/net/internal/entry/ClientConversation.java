@@ -9,7 +9,6 @@ import io.roster.core.internal.budget.Weight;
 import io.roster.core.server.CallException;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
-import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.SendOrder;
 import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Sent;
@@ -200,20 +199,20 @@ final class ClientConversation {
     Sent sent = session.send(frame);
     if (sent instanceof Sent.TooLarge
         || (sent instanceof Sent.Overloaded && frame.size() >= LARGE_REPLY_BYTES)) {
-      send(ClientWire.encode(new Response(id, new Result.Failure(substitute(result, sent)))));
+      send(ClientWire.encode(new Response(id, substitute(result, sent))));
     } else {
       closeIfSlow(sent);
     }
   }
 
   /** A short failure in place of a result that cannot be sent. */
-  private static CallFailure substitute(Result result, Sent why) {
-    if (!(result instanceof Result.Failure(CallFailure failure))) {
-      return FailureCode.unusableReply("sent", why);
+  private static Result substitute(Result result, Sent why) {
+    if (!(result instanceof Result.Failure(CallFailure failure, var code))) {
+      return Result.Failure.ofUnusableReply("sent", why);
     }
     String text = Ascii.truncate(failure.toString(), SHORT_TEXT_CHARS_MAX, "…");
-    return failure.certainlyNotRun()
-        ? new CallFailure.NotSent(text)
-        : new CallFailure.Unknown(text);
+    return new Result.Failure(
+        failure.certainlyNotRun() ? new CallFailure.NotSent(text) : new CallFailure.Unknown(text),
+        code);
   }
 }

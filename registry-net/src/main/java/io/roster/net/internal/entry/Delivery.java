@@ -18,13 +18,13 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
-import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.SendOrder;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.FailureCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -182,6 +182,10 @@ final class Delivery {
         outcome -> {
           switch (CallResult.of(outcome)) {
             case CallResult.Replied<?> replied -> reply(replied);
+            case CallResult.Failed<?>(var failure)
+                when outcome instanceof Request.Outcome.NotSent refusal
+                    && refusal.isNodeUnavailable() ->
+                fail(new Result.Failure(failure, FailureCode.NODE_UNAVAILABLE));
             case CallResult.Failed<?>(var failure) ->
                 onFailure(to, failure, !Thread.currentThread().equals(sender.get()));
           }
@@ -217,7 +221,7 @@ final class Delivery {
       measure(replied);
       finish(new Result.Reply(encoded.type(), encoded.value()));
     } catch (CodecException e) {
-      fail(FailureCode.unusableReply("encoded", e.getMessage()));
+      fail(Result.Failure.ofUnusableReply("encoded", e.getMessage()));
     }
   }
 
@@ -245,8 +249,12 @@ final class Delivery {
   }
 
   private void fail(CallFailure failure) {
-    measure(CallResult.failed(failure));
-    finish(new Result.Failure(failure));
+    fail(new Result.Failure(failure));
+  }
+
+  private void fail(Result.Failure result) {
+    measure(CallResult.failed(result.failure()));
+    finish(result);
   }
 
   private void measure(CallResult<?> result) {

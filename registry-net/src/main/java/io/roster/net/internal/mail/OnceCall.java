@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.internal.process.Request;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.wire.FailurePhrases;
 import java.time.Duration;
 import java.util.List;
 
@@ -46,7 +47,16 @@ public record OnceCall(
   }
 
   /** Takes the place of a reply. Unlike an exit of the worker's process, it ends the repeats. */
-  public record Failed(boolean hasRun, String detail) implements Request.FailureReply {
+  public record Failed(boolean hasRun, String detail, boolean isKeyReused)
+      implements Request.FailureReply {
     public static final String ALIAS = "OnceFailure";
+
+    public Failed {
+      isKeyReused |= !hasRun && detail.equals(FailurePhrases.REUSED_KEY);
+    }
+
+    public Failed(boolean hasRun, String detail) {
+      this(hasRun, detail, false);
+    }
   }
 }

@@ -6,26 +6,35 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.FailureCode;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
 class OnceCallsTest {
 
-  private static boolean isRepeated(boolean isClient, String refusal) {
+  private static boolean isRepeated(CallResult<String> attempt) {
     try (var system = ProcessSystem.local("caller")) {
-      var calls = new OnceCalls(system, MessageTypes.standard(), InstantSource.system(), isClient);
+      var calls = new OnceCalls(system, MessageTypes.standard(), InstantSource.system());
       var call = calls.new Series<String>("cart/1", "", _ -> "add", Duration.ofHours(1));
-      return call.judge(CallResult.failed(new CallFailure.NotSent(refusal))).isEmpty();
+      return call.judge(attempt).isEmpty();
     }
   }
 
   @Test
-  void only_a_client_repeats_a_call_that_its_node_refuses_while_it_stops() {
-    String stopping = "node b is closed";
+  void the_code_of_a_failure_decides_on_a_repeat() {
+    var refusal = new CallFailure.NotSent("node b is closed");
+    var unknown = new CallFailure.Unknown("no reply");
 
-    assertThat(isRepeated(true, stopping)).isTrue();
-    assertThat(isRepeated(false, stopping)).isFalse();
-    assertThat(isRepeated(true, "worker cart/1 cannot start: the pool is closed")).isFalse();
+    assertThat(isRepeated(inClient(refusal, FailureCode.NODE_UNAVAILABLE))).isTrue();
+    assertThat(isRepeated(inClient(refusal, FailureCode.OTHER))).isFalse();
+    assertThat(isRepeated(CallResult.failed(refusal))).as("on a node").isFalse();
+    assertThat(isRepeated(inClient(unknown, FailureCode.OTHER))).isTrue();
+    assertThat(isRepeated(inClient(unknown, FailureCode.REPLY_UNUSABLE))).isFalse();
+  }
+
+  private static CallResult<String> inClient(CallFailure failure, FailureCode code) {
+    return OnceCalls.failedAttempt(new Result.Failure(failure, code));
   }
 }

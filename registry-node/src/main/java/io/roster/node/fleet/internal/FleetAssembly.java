@@ -44,7 +44,7 @@ final class FleetAssembly {
     audit = new StoreAudit(base.lanes, base.placement, base.types, storage.database());
 
     // Requests of programs
-    var once = new OnceCalls(base.system, ports.messages().types(), ports.clock(), false);
+    var once = new OnceCalls(base.system, ports.messages().types(), ports.clock());
     refs =
         new WorkerRefs(
             base.types,

@@ -3,8 +3,8 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.Pid;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.OnceCalls;
+import io.roster.net.wire.FailurePhrases;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.host.cluster.ShardDrain;
 import io.roster.node.fleet.internal.host.routing.RoutedCalls;
@@ -32,7 +32,7 @@ record FleetShutdown(
     }
     once.close();
     base.store.close(drain.isFinal() && base.system.isAlive(supervisor));
-    String reason = FailureCode.closed(base.self.name());
+    String reason = FailurePhrases.closed(base.self.name());
     base.standIn.close(new CallFailure.NotSent(reason));
     base.lanes.close();
     base.part.close();

@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.internal.call.FailureCode;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.common.internal.Words;
 import java.util.Map;
@@ -82,8 +82,7 @@ public final class HttpFailure extends RuntimeException {
       case CallFailure.TooLarge _ -> Code.TOO_LARGE;
       case CallFailure.NotEncodable _ -> Code.BAD_REQUEST;
       case CallFailure.TimedOut _ -> Code.TIMEOUT;
-      case CallFailure.NotSent _ when FailureCode.of(failure) == FailureCode.KEY_REUSED ->
-          Code.KEY_REUSED;
+      case CallFailure.NotSent _ when failure.equals(OnceCalls.KEY_REUSED) -> Code.KEY_REUSED;
       case CallFailure.ServerDown _ when !failure.certainlyNotRun() -> Code.PROCESS_FAILED;
       default -> failure.certainlyNotRun() ? Code.UNAVAILABLE : Code.UNKNOWN;
     };

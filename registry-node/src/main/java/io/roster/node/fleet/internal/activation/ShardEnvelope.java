@@ -62,4 +62,9 @@ public interface ShardEnvelope {
 
   /** Tells the sender that it has not run. */
   void fail(CallFailure failure);
+
+  /** Tells the sender that this node takes no messages now. */
+  default void failAsUnavailable(String reason) {
+    fail(new CallFailure.NotSent(reason));
+  }
 }

@@ -65,7 +65,7 @@ public final class Router {
   public void send(ShardId shard, ShardEnvelope envelope) {
     Optional<String> refused = refusal.get();
     if (refused.isPresent()) {
-      envelope.fail(new CallFailure.NotSent(refused.get()));
+      envelope.failAsUnavailable(refused.get());
     } else {
       withRoute(shard, route -> route.send(envelope));
     }
@@ -155,7 +155,7 @@ public final class Router {
     withRoute(
         shard,
         route -> {
-          route.fail(_ -> true, () -> failure);
+          route.fail(_ -> true, it -> it.fail(failure));
           route.remove();
         });
   }
@@ -175,11 +175,12 @@ public final class Router {
       Optional<String> refused = refusal.get();
       synchronized (route) {
         if (refused.isPresent()) {
-          route.fail(_ -> true, () -> new CallFailure.NotSent(refused.get()));
+          route.fail(_ -> true, it -> it.failAsUnavailable(refused.get()));
         }
         route.drain();
         route.fail(
-            ShardEnvelope::isDue, () -> new CallFailure.NotSent(obstacle.apply(route.shard)));
+            ShardEnvelope::isDue,
+            it -> it.fail(new CallFailure.NotSent(obstacle.apply(route.shard))));
       }
     }
     return holding.stream().map(route -> route.shard).toList();
@@ -304,13 +305,13 @@ public final class Router {
       return true;
     }
 
-    void fail(Predicate<ShardEnvelope> isFailing, Supplier<CallFailure> failure) {
+    void fail(Predicate<ShardEnvelope> isFailing, Consumer<ShardEnvelope> fail) {
       var failed = new ArrayList<ShardEnvelope>();
       returned.removeIf(envelope -> isFailing.test(envelope) && failed.add(envelope));
       waiting.removeIf(envelope -> isFailing.test(envelope) && failed.add(envelope));
       held.addAndGet(-failed.size());
       stopHoldingIfEmpty();
-      failed.forEach(envelope -> envelope.fail(failure.get()));
+      failed.forEach(fail);
     }
 
     void remove() {

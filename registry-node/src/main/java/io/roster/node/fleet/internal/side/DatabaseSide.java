@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.side;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.internal.call.FailureCode;
+import io.roster.net.wire.FailurePhrases;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
@@ -101,7 +101,7 @@ public final class DatabaseSide implements WorkingSide {
   @Override
   public Optional<String> cutOff() {
     return standing == Standing.OUTSIDE
-        ? Optional.of(FailureCode.cutOff(host.self().name()))
+        ? Optional.of(FailurePhrases.cutOff(host.self().name()))
         : Optional.empty();
   }
 

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.side;
 
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
-import io.roster.net.internal.call.FailureCode;
+import io.roster.net.wire.FailurePhrases;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
@@ -43,7 +43,7 @@ public final class QuorumSide extends MemorySide {
     // Users learn of a new lease before this node's thread does.
     return standing() != Standing.OUTSIDE || voters.isHeld()
         ? Optional.empty()
-        : Optional.of(FailureCode.cutOff(host.self().name()) + ": it has no quorum");
+        : Optional.of(FailurePhrases.cutOff(host.self().name()) + ": it has no quorum");
   }
 
   @Override

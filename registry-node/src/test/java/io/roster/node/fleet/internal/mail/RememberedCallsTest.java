@@ -2,8 +2,8 @@ package io.roster.node.fleet.internal.mail;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.mail.OnceCall;
+import io.roster.net.wire.FailurePhrases;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -165,7 +165,7 @@ class RememberedCallsTest extends MailboxFixture {
     apply(keyed(1, key, "pay"), "paid");
     apply(keyed(2, key + "2", ""), "unknown");
 
-    assertRefused(keyed(3, key, "refund"), FailureCode.REUSED_KEY);
+    assertRefused(keyed(3, key, "refund"), FailurePhrases.REUSED_KEY);
     assertThat(answer(keyed(4, key, "pay"))).isEqualTo("paid");
     assertThat(answer(keyed(5, key, ""))).isEqualTo("paid");
     assertThat(answer(keyed(6, key + "2", "refund"))).isEqualTo("unknown");

@@ -74,7 +74,7 @@ public record CallerMeter(
           reply instanceof Encoded bytes
               ? types.codec().types().decodeFromClient(bytes, system)
               : reply;
-      return decoded instanceof OnceCall.Failed(_, String detail) ? detail : "";
+      return decoded instanceof OnceCall.Failed(_, String detail, _) ? detail : "";
     } catch (CodecException e) {
       return String.valueOf(e.getMessage());
     }

@@ -558,6 +558,16 @@ public final class Envelopes {
         warn(to.worker, why);
       }
     }
+
+    @Override
+    public void failAsUnavailable(String reason) {
+      if (request == null) {
+        super.failAsUnavailable(reason);
+      } else {
+        release();
+        request.refuse(new Outcome.NotSent(reason, true));
+      }
+    }
   }
 
   /** An envelope from the router of another node. */
