@@ -256,8 +256,8 @@ final class RegistryCalls {
   }
 
   static boolean isTemporary(RegistryReply reply) {
-    return reply instanceof Failed(Problem problem, var detail)
-        && (problem == Problem.UNAVAILABLE || problem == Problem.UNKNOWN);
+    return reply instanceof Failed failed
+        && (failed.problem() == Problem.UNAVAILABLE || failed.problem() == Problem.UNKNOWN);
   }
 
   /** Repeats {@code attempt} after temporary failures, and throws after others or the timeout. */

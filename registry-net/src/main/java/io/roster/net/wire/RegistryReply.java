@@ -73,11 +73,21 @@ public sealed interface RegistryReply {
   /** Between nodes: the receiver cannot serve the lease now. */
   record Elsewhere() implements RegistryReply {}
 
-  record Failed(Problem problem, String detail) implements RegistryReply {
+  /**
+   * The request has failed.
+   *
+   * @param detail for people; code decides by the other components
+   * @param isCancelled whether a release of the name has ended the wait of an {@code Acquire}
+   */
+  record Failed(Problem problem, String detail, boolean isCancelled) implements RegistryReply {
     private static final int DETAIL_CHARS_MAX = 4_000;
 
     public Failed {
       detail = sendable(detail);
+    }
+
+    public Failed(Problem problem, String detail) {
+      this(problem, detail, false);
     }
 
     /** A reason can quote user code, so it can be too long for a frame or have lone surrogates. */

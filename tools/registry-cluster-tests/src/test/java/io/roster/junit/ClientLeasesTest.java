@@ -591,7 +591,7 @@ class ClientLeasesTest {
   }
 
   private static boolean isTemporary(RegistryReply reply) {
-    return reply instanceof Failed(Problem problem, _)
+    return reply instanceof Failed(Problem problem, _, _)
         && (problem == Problem.UNAVAILABLE || problem == Problem.UNKNOWN);
   }
 

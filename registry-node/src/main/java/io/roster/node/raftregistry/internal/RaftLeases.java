@@ -13,6 +13,7 @@ import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseSummary;
@@ -31,6 +32,7 @@ import io.roster.node.raftregistry.internal.format.RegistryCommand.Drop;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.EndLease;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Take;
 import io.roster.node.raftregistry.internal.format.RegistryDecision;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.Cancelled;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Done;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Ended;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Full;
@@ -91,7 +93,7 @@ final class RaftLeases implements LeaseEngine {
       case ClientLeaseInput.Open it -> homes.open(it, replyTo(it.ticket()));
       case ClientLeaseInput.Evict(long ticket, LeaseKey key) ->
           submit(
-              new EndLease(key, EndCause.OPERATOR, ReleasedTexts.BY_OPERATOR, Optional.empty()),
+              new EndLease(key, EndCause.OPERATOR, EndReasons.BY_OPERATOR, Optional.empty()),
               replyTo(ticket));
       case ClientLeaseInput.Request(long ticket, Acquire it) when it.waitMillis() > 0 ->
           waits.start(ticket, it);
@@ -122,8 +124,7 @@ final class RaftLeases implements LeaseEngine {
       case Acquire it -> new Attempts(key).attempt(it, () -> true, reply);
       case Release it -> release(new Drop(key, LeasedName.of(it), it.generation()), reply);
       case Revoke _ ->
-          submit(
-              new EndLease(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, Optional.empty()), reply);
+          submit(new EndLease(key, EndCause.CLOSED, EndReasons.BY_HOLDER, Optional.empty()), reply);
       case Audit it ->
           parts
               .log()
@@ -190,6 +191,7 @@ final class RaftLeases implements LeaseEngine {
       case Full(String cause) -> LeaseReplies.noRoom(cause);
       case TooEarly(String cause) -> LeaseReplies.unavailable(cause);
       case Refused(String cause) -> LeaseReplies.unavailable(cause);
+      case Cancelled() -> LeaseReplies.CANCELLED;
       case Unknown(String cause) -> new RegistryReply.Failed(RegistryReply.Problem.UNKNOWN, cause);
     };
   }
@@ -243,6 +245,7 @@ final class RaftLeases implements LeaseEngine {
         return;
       }
       budget.countPending(growth);
+      int version = parts.data().version(); // the log can be raised before the reply arrives
       contests.start(
           name,
           parts.queue().usualDeadline(),
@@ -282,7 +285,7 @@ final class RaftLeases implements LeaseEngine {
               reply.accept(
                   decision instanceof Taken && worker.isPresent()
                       ? new RegistryReply.Taken(worker.get())
-                      : replyOf(decision));
+                      : ReleasedTexts.withCode(replyOf(decision), version));
             }
           });
     }

@@ -10,10 +10,10 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.leases.internal.LeaseEngine;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.LeaseReplies;
@@ -102,7 +102,7 @@ class RaftOverloadTest {
     rig.commit();
 
     var results =
-        List.of(LeaseReplies.DONE, LeaseReplies.ended(ReleasedTexts.ORPHANED), LeaseReplies.DONE);
+        List.of(LeaseReplies.DONE, LeaseReplies.ended(EndReasons.ORPHANED), LeaseReplies.DONE);
     assertThat(replies).isEqualTo(Map.of(0L, new RegistryReply.Renewed(results)));
   }
 
@@ -131,7 +131,7 @@ class RaftOverloadTest {
     rig.commit();
 
     RegistryReply done = LeaseReplies.DONE;
-    RegistryReply ended = LeaseReplies.ended(ReleasedTexts.ORPHANED);
+    RegistryReply ended = LeaseReplies.ended(EndReasons.ORPHANED);
     assertThat(replies)
         .containsEntry(-1L, new RegistryReply.Renewed(List.of(done, ended)))
         .containsEntry(-2L, new RegistryReply.Renewed(List.of(ended, done, done)));

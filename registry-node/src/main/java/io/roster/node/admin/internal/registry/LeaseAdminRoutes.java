@@ -77,7 +77,7 @@ public record LeaseAdminRoutes(RegistryService registry) {
     var late = new Failed(Problem.UNKNOWN, "no reply in time");
     var reply =
         registry.evict(lease.key()).completeOnTimeout(late, TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    if (reply.join() instanceof Failed(Problem problem, String detail)) {
+    if (reply.join() instanceof Failed(Problem problem, String detail, _)) {
       return Answer.conflict(
           (problem == Problem.UNKNOWN ? "the lease may have ended: " : "cannot end the lease: ")
               + detail);

@@ -52,7 +52,9 @@ public sealed interface LeaseMessage {
    *
    * @param isFinal false for an expiry that the holder does not know of. A host on the other side
    *     of a split then keeps the lease
-   * @param code empty from an older node, which sends only the {@code reason} in words
+   * @param code empty only if a node of version 9 passes on an end that it has remembered since
+   *     before its own upgrade. It is optional also because the first constant would not be sent
+   *     otherwise
    */
   record End(
       LeaseKey key,
@@ -71,7 +73,7 @@ public sealed interface LeaseMessage {
     }
 
     public EndCause cause() {
-      return code.orElseGet(() -> ReleasedTexts.causeOf(reason));
+      return code.orElse(EndCause.LOST);
     }
   }
 

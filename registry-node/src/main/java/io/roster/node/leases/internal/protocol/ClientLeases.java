@@ -44,6 +44,7 @@ import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import java.time.Duration;
@@ -347,7 +348,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       }
       case Offer offer ->
           hosted.offered(offer, reply -> peers.send(from, new Answer(offer.id(), reply)));
-      case Answer(long id, RegistryReply reply) -> calls.answered(id, reply);
+      case Answer(long id, RegistryReply reply) ->
+          calls.answered(id, ReleasedTexts.withCode(reply, channel.protocol));
     }
   }
 

@@ -9,7 +9,7 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.node.leases.internal.message.EndCause;
-import io.roster.node.leases.internal.message.ReleasedTexts;
+import io.roster.node.leases.internal.message.EndReasons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -184,7 +184,7 @@ final class HostedLease {
       merged();
       expireWhenDue();
     } else {
-      writer.end(EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, false);
+      writer.end(EndCause.EXPIRED, EndReasons.NOT_RENEWED, false);
     }
   }
 

@@ -7,9 +7,9 @@ import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -81,7 +81,7 @@ final class LeaseEnds {
   }
 
   private static End bare(LeaseKey key) {
-    return End.bare(key, EndCause.EXPIRED, ReleasedTexts.EXPIRED + ", or was closed");
+    return End.bare(key, EndCause.EXPIRED, EndReasons.EXPIRED + ", or was closed");
   }
 
   /** Omits the bare keys. A node that has such a lease sends its record, and gets the end then. */

@@ -2,10 +2,10 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.internal.pace.Agenda;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +85,7 @@ final class LeaseOrphans {
     if (agenda.now() >= endNanos) {
       var code = Optional.of(EndCause.EXPIRED);
       records.apply(
-          new End(record.key, ReleasedTexts.ORPHANED, false, record.history.versions(), code));
+          new End(record.key, EndReasons.ORPHANED, false, record.history.versions(), code));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
@@ -20,7 +21,6 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.NameVersions;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.transfer.NameUploads;
 import java.util.Collection;
 import java.util.List;
@@ -220,7 +220,7 @@ final class LeaseReplication {
       peers.send(from, end.get());
     } else if (theirs.term().node().equals(peers.self)) {
       // It has ended here so long ago that it is forgotten.
-      records.end(copy.key(), EndCause.EXPIRED, ReleasedTexts.EXPIRED, false);
+      records.end(copy.key(), EndCause.EXPIRED, EndReasons.EXPIRED, false);
     } else if (from.equals(copy.promised().node())
         || queries.contains(copy.key())
         || !hasSynced(theirs.term().node())) {
@@ -292,7 +292,7 @@ final class LeaseReplication {
       records.apply(end);
     } else if (isHosted.test(end.key())) {
       if (!record.get().history.includesChanges(end.history())) {
-        String reason = ReleasedTexts.EXPIRED + " on the other side of a split";
+        String reason = EndReasons.EXPIRED + " on the other side of a split";
         records.end(end.key(), EndCause.EXPIRED, reason, true);
       }
     } else {

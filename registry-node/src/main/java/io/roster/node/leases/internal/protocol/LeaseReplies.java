@@ -21,7 +21,8 @@ public final class LeaseReplies {
   public static final Failed NO_QUORUM = unavailable(NodeCondition.NO_QUORUM);
   static final Failed LEAVING = unavailable("the node is leaving");
   static final Failed UNCONFIRMED = unavailable("the other nodes have not confirmed it in time");
-  static final Failed CANCELLED = unavailable(ReleasedTexts.CANCELLED);
+  public static final Failed CANCELLED =
+      new Failed(Problem.UNAVAILABLE, ReleasedTexts.CANCELLED, true);
 
   private LeaseReplies() {}
 

@@ -16,12 +16,12 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -145,7 +145,7 @@ final class LeaseRouter {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (request instanceof Revoke) {
       // A node of version 9 can forward it, while it mistakes a lost peer for an older one.
-      end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
+      end(key, EndCause.CLOSED, EndReasons.BY_HOLDER, reply);
     } else {
       lease.get().serve(request, since, reply);
     }
@@ -219,7 +219,7 @@ final class LeaseRouter {
 
   /** Ends a lease for an operator. */
   void evict(LeaseKey key, Consumer<RegistryReply> reply) {
-    end(key, EndCause.OPERATOR, ReleasedTexts.BY_OPERATOR, reply);
+    end(key, EndCause.OPERATOR, EndReasons.BY_OPERATOR, reply);
   }
 
   private void end(LeaseKey key, EndCause cause, String reason, Consumer<RegistryReply> reply) {
@@ -309,7 +309,7 @@ final class LeaseRouter {
       }
       NodeId host = record.promised.node();
       if (request instanceof Revoke) {
-        end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
+        end(key, EndCause.CLOSED, EndReasons.BY_HOLDER, reply);
         return;
       }
       HostedLease lease = hosted.find(key).orElse(null);
@@ -464,7 +464,7 @@ final class LeaseRouter {
 
     /** Rule FINAL_END: the holder learns of an end after a round, so no adopter can miss it. */
     private void tellEnded() {
-      String reason = records.ended(key).map(End::reason).orElse(ReleasedTexts.ORPHANED);
+      String reason = records.ended(key).map(End::reason).orElse(EndReasons.ORPHANED);
       records.end(key, records.ended(key).map(End::cause).orElse(EndCause.EXPIRED), reason, true);
       rounds.confirm(
           outcome -> {

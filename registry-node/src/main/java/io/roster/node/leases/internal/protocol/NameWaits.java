@@ -8,12 +8,12 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeasedName;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
 import java.time.Duration;
@@ -240,7 +240,7 @@ public final class NameWaits {
         finish(reply);
         timer = after(LeaseTimes.SERIES_GAP, () -> quit(true));
       } else {
-        boolean isReleased = ReleasedTexts.isCancelled(reply);
+        boolean isReleased = reply instanceof Failed failed && failed.isCancelled();
         quit(!isReleased && !(reply instanceof Granted));
         finish(isReleased ? lastReply : reply);
       }

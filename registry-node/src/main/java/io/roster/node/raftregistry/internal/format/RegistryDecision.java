@@ -32,6 +32,12 @@ public sealed interface RegistryDecision {
 
   record Refused(String cause) implements RegistryDecision {}
 
+  /**
+   * The lease has released the name since the wait began. A log of version 8 or 9 replies {@link
+   * Refused} instead.
+   */
+  record Cancelled() implements RegistryDecision {}
+
   /** Only the proposer's node gives this: the command may have been applied, or may still be. */
   record Unknown(String cause) implements RegistryDecision {}
 }

@@ -8,11 +8,11 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeasedName;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect.Reply;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
@@ -153,7 +153,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
       if (imported.lease(it.key()).isEmpty()) {
         ports
             .observer()
-            .ended(LeaseMessage.End.bare(it.key(), EndCause.EXPIRED, ReleasedTexts.ORPHANED));
+            .ended(LeaseMessage.End.bare(it.key(), EndCause.EXPIRED, EndReasons.ORPHANED));
       }
     }
   }

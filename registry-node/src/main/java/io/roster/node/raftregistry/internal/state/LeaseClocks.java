@@ -8,8 +8,8 @@ import com.google.common.hash.Hashing;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.raftregistry.internal.format.RegistryChange.LeaseEnded;
 import io.roster.node.raftregistry.internal.format.SnapshotItem;
 import io.roster.node.raftregistry.internal.format.SnapshotItem.Fact;
@@ -128,7 +128,7 @@ final class LeaseClocks {
   }
 
   static LeaseEnded forgottenEnd(LeaseKey key) {
-    return new LeaseEnded(key, EndCause.EXPIRED, ReleasedTexts.ORPHANED);
+    return new LeaseEnded(key, EndCause.EXPIRED, EndReasons.ORPHANED);
   }
 
   long lastRelease() {

@@ -9,7 +9,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.time.HybridClock;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.EndReasons;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.log.internal.LogState;
@@ -42,6 +44,7 @@ import io.roster.node.raftregistry.internal.format.RegistryCommand.Take;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Unregister;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Vouch;
 import io.roster.node.raftregistry.internal.format.RegistryDecision;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.Cancelled;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Done;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Ended;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Full;
@@ -148,7 +151,7 @@ public final class RegistryState implements LogState {
     for (var due = clocks.firstExpiredAt(nanos);
         due.isPresent();
         due = clocks.firstExpiredAt(nanos)) {
-      end(due.get().key(), EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED);
+      end(due.get().key(), EndCause.EXPIRED, EndReasons.NOT_RENEWED);
     }
   }
 
@@ -306,9 +309,7 @@ public final class RegistryState implements LogState {
     for (int i = 0; i < keys.size(); i++) {
       if (ofLease(keys.get(i), renewal) instanceof Ended(String reason)) {
         boolean fits = ended.size() < REASONS_MAX || ended.containsKey(reason);
-        ended
-            .computeIfAbsent(fits ? reason : ReleasedTexts.ORPHANED, _ -> new ArrayList<>())
-            .add(i);
+        ended.computeIfAbsent(fits ? reason : EndReasons.ORPHANED, _ -> new ArrayList<>()).add(i);
       }
     }
     return new Renewed(ended, isTooEarly() ? keptToken : 0);
@@ -330,7 +331,9 @@ public final class RegistryState implements LogState {
       return OVERTAKEN;
     } else if (it.since() != Take.NO_WAIT
         && clocks.isReleasedAfter(it.key(), it.name(), it.since())) {
-      return new Refused(ReleasedTexts.CANCELLED);
+      return ClusterFeature.FAILURE_CODES.isIn(data.version())
+          ? new Cancelled()
+          : new Refused(ReleasedTexts.CANCELLED);
     } else if (isTooEarly()) {
       // Also for a name that the lease has here, because a lost entry may have released it.
       return tooEarly();

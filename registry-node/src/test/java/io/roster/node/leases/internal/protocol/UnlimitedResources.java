@@ -5,11 +5,11 @@ import io.roster.core.identity.Pid;
 import io.roster.node.names.internal.turns.LineTable;
 import java.util.Optional;
 
-final class UnlimitedResources implements LeaseResources {
+public final class UnlimitedResources implements LeaseResources {
   private final NodeId node;
   private long serial;
 
-  UnlimitedResources(NodeId node) {
+  public UnlimitedResources(NodeId node) {
     this.node = node;
   }
 

@@ -13,7 +13,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
-import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.BeginTenure;
@@ -26,6 +25,7 @@ import io.roster.node.raftregistry.internal.format.RegistryCommand.RaiseVersion;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Register;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Take;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Vouch;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.Cancelled;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Full;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Granted;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Refused;
@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RegistryStateTest {
 
@@ -102,8 +103,10 @@ class RegistryStateTest {
     assertThat(rig.run(new Drop(key, NAME, 1))).isInstanceOf(Refused.class);
   }
 
-  @Test
-  void a_release_cancels_only_the_earlier_waits_of_its_lease() {
+  @ParameterizedTest(name = "version {0}")
+  @ValueSource(ints = {8, 9, 10})
+  void a_release_cancels_only_the_earlier_waits_of_its_lease(int version) {
+    rig.run(new RaiseVersion(version));
     LeaseKey holder = rig.open(10);
     LeaseKey waiter = rig.open(10);
     rig.run(take(holder, 0, Take.NO_WAIT));
@@ -113,7 +116,8 @@ class RegistryStateTest {
     rig.run(new Drop(holder, NAME, 0));
     rig.restartTwin();
 
-    assertThat(rig.run(take(waiter, 0, early))).isEqualTo(new Refused(ReleasedTexts.CANCELLED));
+    assertThat(rig.run(take(waiter, 0, early)))
+        .isEqualTo(version < 10 ? new Refused("a release has ended the wait") : new Cancelled());
     assertThat(rig.run(take(waiter, 0, late))).isInstanceOf(Granted.class);
   }
 
