@@ -48,6 +48,7 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
     <checkstyle.version>12.1.2</checkstyle.version>
     <config.version>1.4.10</config.version>
     <cron-utils.version>9.2.1</cron-utils.version>
@@ -346,6 +347,11 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-remote_2.13</artifactId>
         <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-csv</artifactId>
+        <version>${commons-csv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

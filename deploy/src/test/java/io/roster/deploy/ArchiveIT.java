@@ -239,7 +239,7 @@ class ArchiveIT {
             + ("big\tcat\t" + "€".repeat(65_000) + "\n").repeat(6);
     Files.writeString(archive.work().resolve("chat.txt"), lines, UTF_16);
 
-    var result = archive.run(Map.of(), "demo --json --no-split --input chat.txt");
+    var result = archive.run(Map.of(), "demo --json --no-split --input chat.txt --separator tab");
 
     assertThat(result.exitCode()).as("%s", result).isZero();
     assertThat(result.err())

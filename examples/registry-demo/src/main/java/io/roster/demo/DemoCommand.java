@@ -38,8 +38,14 @@ public final class DemoCommand implements RosterCommand {
       names = "--input",
       paramLabel = "FILE",
       description =
-          "Lines of room<TAB>user<TAB>text, or CSV. Default: a sample of about 300 posts.")
+          "Lines of room<TAB>user<TAB>text, or a .csv file. Default: a sample of about 300 posts.")
   private @Nullable Path input;
+
+  @Option(
+      names = "--separator",
+      paramLabel = "CHAR",
+      description = "Read the input as CSV with this separator: one character, or 'tab'.")
+  private @Nullable String separator;
 
   @Option(names = "--json", description = "Print the result as one line of JSON.")
   private boolean json;
@@ -74,7 +80,11 @@ public final class DemoCommand implements RosterCommand {
       throw CommandFailure.usage(
           "expected --heap of at least %d, got: %d".formatted(HEAP_MIN, heapMegabytes));
     }
-    var chat = input == null ? ChatInput.sample() : ChatInput.read(input, this::note);
+    var chat =
+        input == null
+            ? ChatInput.sample()
+            : ChatInput.read(
+                input, Optional.ofNullable(separator).map(DemoCommand::character), this::note);
     var folder = DrillLogs.open(logs);
     boolean isOk = false;
     try {
@@ -85,6 +95,14 @@ public final class DemoCommand implements RosterCommand {
       folder.close(isOk, spec);
     }
     return isOk ? OK : FAILED;
+  }
+
+  private static char character(String separator) {
+    if (separator.length() != 1 && !separator.equals("tab")) {
+      throw CommandFailure.usage(
+          "expected one character or tab for --separator, got: " + separator);
+    }
+    return separator.equals("tab") ? '\t' : separator.charAt(0);
   }
 
   private void note(String text) {

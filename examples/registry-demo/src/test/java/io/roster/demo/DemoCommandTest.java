@@ -34,6 +34,17 @@ class DemoCommandTest {
   }
 
   @Test
+  void the_separator_is_one_character() throws Exception {
+    String file = Files.writeString(folder.resolve("bad.csv"), "a;ann;hi\nhello\n").toString();
+
+    assertThat(demo("--input", file, "--separator", ";")).isEqualTo(2);
+    assertThat(demo("--input", file, "--separator", "tab")).isEqualTo(2);
+    assertThat(demo("--input", file, "--separator", "comma")).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("line 2: expected room;user;text", "line 1: expected room<TAB>", "got: comma");
+  }
+
+  @Test
   void a_heap_that_is_too_small_is_refused() {
     assertThat(demo("--heap", "1")).isEqualTo(2);
     assertThat(err.toString()).contains("expected --heap of at least 64, got: 1");

@@ -1,7 +1,6 @@
 package io.roster.demo.input;
 
 import com.google.common.base.CharMatcher;
-import io.roster.demo.input.TextRows.Row;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,8 +13,8 @@ record ChatColumns(int room, int user, int text, int width) {
   private static final CharMatcher PUNCTUATION = CharMatcher.anyOf(" _-#:");
 
   /** Empty unless the row names all three columns. */
-  static Optional<ChatColumns> ofHeader(Row row) {
-    List<String> names = row.fields().stream().map(ChatColumns::letters).toList();
+  static Optional<ChatColumns> ofHeader(List<String> row) {
+    List<String> names = row.stream().map(ChatColumns::letters).toList();
     int room = indexOf(names, "room", "roomname", "channel", "channelname", "roomid", "channelid");
     int user = indexOf(names, "user", "username", "author", "sender", "name", "from", "userid");
     int text = indexOf(names, "text", "message", "messagetext", "post", "body", "content");
@@ -39,7 +38,8 @@ record ChatColumns(int room, int user, int text, int width) {
     return -1;
   }
 
-  boolean fits(Row row) {
-    return row.fields().size() > Math.max(text, Math.max(room, user)) && row.isEmptyAfter(width);
+  boolean fits(List<String> row) {
+    return row.size() > Math.max(text, Math.max(room, user))
+        && row.stream().skip(width).allMatch(String::isEmpty);
   }
 }

@@ -2,16 +2,17 @@ package io.roster.demo.input;
 
 import io.roster.net.internal.input.UserText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import org.apache.commons.csv.CSVFormat;
 
 /** The posts of every room, in input order. */
 public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
@@ -27,17 +28,25 @@ public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
   private static final int BYTES_MAX = 512 << 20;
   private static final String SAMPLE = "sample.tsv";
 
+  /** Quotes are ordinary characters, because a typed post can begin with a quotation. */
+  private static final CSVFormat LINES =
+      CSVFormat.RFC4180.builder().setDelimiter('\t').setQuote(null).get();
+
   /**
    * Throws {@link IllegalArgumentException} if the file is missing or malformed. {@code notes}
-   * receives a message for a skipped header or title.
+   * receives a message for each row that is skipped or doubtful.
+   *
+   * @param separator makes the file CSV; a comma by default if its name ends with {@code .csv}
    */
-  public static ChatInput read(Path file, Consumer<String> notes) {
+  public static ChatInput read(Path file, Optional<Character> separator, Consumer<String> notes) {
     if (Files.isDirectory(file)) {
       throw new IllegalArgumentException(
           "input %s: expected a file, got: a folder".formatted(file));
     }
+    boolean isCsv = file.toString().toLowerCase(Locale.ROOT).endsWith(".csv");
+    CSVFormat format = separator.map(ChatInput::csv).orElse(isCsv ? csv(',') : LINES);
     try {
-      return ChatParser.parse(file.toString(), text(file), notes);
+      return new ChatParser(file.toString(), format, notes).parse(UserText.read(file, BYTES_MAX));
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException(
           "input %s: expected a file with lines of room<TAB>user<TAB>text, got: no such file"
@@ -48,29 +57,22 @@ public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
     }
   }
 
-  private static String text(Path file) throws IOException {
-    byte[] bytes = UserText.bytes(file, BYTES_MAX);
-    // The signatures of zip (.xlsx and .ods), .xls and gzip.
-    String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
-    if (start.matches("504b0304|d0cf11e0|1f8b.*")) {
-      throw new IllegalArgumentException(
-          "input %s: expected text, got: a workbook or a compressed file; save it as text, or unpack it"
-              .formatted(file));
-    }
-    return UserText.decode(bytes, file.toString());
+  private static CSVFormat csv(char separator) {
+    return CSVFormat.RFC4180
+        .builder()
+        .setDelimiter(separator)
+        .setIgnoreSurroundingSpaces(true)
+        .get();
   }
 
   /** The sample that ships with the demo. */
   public static ChatInput sample() {
     try (var in = ChatInput.class.getResourceAsStream(SAMPLE)) {
-      return parse(SAMPLE, Objects.requireNonNull(in, SAMPLE));
+      String text = UserText.read(Objects.requireNonNull(in, SAMPLE), SAMPLE, BYTES_MAX);
+      return new ChatParser(SAMPLE, LINES, _ -> {}).parse(text);
     } catch (IOException e) {
       throw new IllegalStateException("invariant: the sample can be read", e);
     }
-  }
-
-  static ChatInput parse(String source, InputStream in) throws IOException {
-    return ChatParser.parse(source, UserText.read(in, source, BYTES_MAX), _ -> {});
   }
 
   public int posts() {

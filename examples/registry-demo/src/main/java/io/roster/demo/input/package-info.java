@@ -1,9 +1,7 @@
 /**
- * Reads the input of the demo: lines of {@code room<TAB>user<TAB>text}.
+ * Reads the input of the demo: lines of {@code room<TAB>user<TAB>text}, or CSV.
  *
  * <ul>
- *   <li>The encoding is UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
- *   <li>If the first rows have no tab, the separator is a semicolon, a comma or a vertical bar.
  *   <li>A header names the three columns in any order and case, or by synonyms such as {@code
  *       channel}, {@code author} and {@code message}. Other columns are ignored.
  *   <li>A row has at most 65,536 characters. An error names the line.
