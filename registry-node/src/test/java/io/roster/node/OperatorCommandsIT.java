@@ -72,7 +72,7 @@ class OperatorCommandsIT {
     node = RosterNode.start(NodeOptions.loopback("a"), CART);
     assertThat(node.awaitReady(TIMEOUT)).isTrue();
     for (String id : List.of("list-1", "list-2", "list-3")) {
-      assertThat(call(id, "{item:book,count:1}")).endsWith("book 1\"");
+      assertThat(call(id, "{\"item\":\"book\",\"count\":1}")).endsWith("book 1\"");
       var member = node.system().spawn(self -> self.receive(_ -> false));
       var _ = node.groups().join(id, member);
       var _ = node.groups().join("staff", member);
@@ -88,7 +88,7 @@ class OperatorCommandsIT {
 
   @Test
   void a_number_that_does_not_fit_is_refused_and_creates_no_worker() {
-    assertThat(call("big", "{item:book,count:99999999999}"))
+    assertThat(call("big", "{\"item\":\"book\",\"count\":99999999999}"))
         .contains("at count: expected a whole number")
         .endsWith("exit 1");
     assertThat(node.exists(CART, "big")).isFalse();
@@ -105,8 +105,8 @@ class OperatorCommandsIT {
 
   @Test
   void a_file_that_cannot_be_used_is_bad_usage() throws IOException {
-    assertThat(call("bad", file("\n{item:thé}".getBytes(ISO_8859_1))))
-        .contains("Latin-1", "line 2")
+    assertThat(call("bad", file("\n{\"item\":\"thé\"}".getBytes(ISO_8859_1))))
+        .contains("Latin-1", folder.toString())
         .endsWith("exit 2");
     assertThat(call("bad", file(new byte[0]))).endsWith("got: nothing\nexit 2");
     assertThat(call("bad", "--file=" + folder.resolve("none"))).endsWith("none\nexit 2");
@@ -228,7 +228,7 @@ class OperatorCommandsIT {
   private static String callZoe(String roster) throws IOException, InterruptedException {
     String line =
         """
-        printf '{item:th\\303\\251,count:1}' |
+        printf '{"item":"th\\303\\251","count":1}' |
           LC_ALL=C %s call "$(printf 'cart/zo\\303\\253')" cart - --timeout=60000 --admin=%s
         """
             .formatted(roster, HostPort.of(node.adminAddress()));

@@ -26,7 +26,7 @@ class WorkerCommandsIT {
               .orElseThrow();
 
       assertThat(run(node, "types").lines()).containsExactly("counter.Add", "counter.Get");
-      assertThat(run(node, "call w counter.Add {amount:2} --timeout=30000")).isEqualTo("9");
+      assertThat(run(node, "call w counter.Add {\"amount\":2} --timeout=30000")).isEqualTo("9");
       assertThat(run(node, "call w counter.Get --json")).isEqualTo("{\"reply\":9}");
       assertThat(run(node, "send w counter.Get")).contains("use call");
       assertThat(run(node, "workers")).contains("runs on").containsPattern("w +counter +a +a");
@@ -41,8 +41,9 @@ class WorkerCommandsIT {
     try (var node = RosterNode.loopback("a").module(new CounterModule()).start()) {
       assertThat(node.awaitReady(Duration.ofSeconds(30))).isTrue();
 
-      assertThat(run(node, "workers start w/1 counter {value:7}")).isEqualTo("started w/1 on a");
-      assertThat(run(node, "workers start w/1 counter {value:8}"))
+      assertThat(run(node, "workers start w/1 counter {\"value\":7}"))
+          .isEqualTo("started w/1 on a");
+      assertThat(run(node, "workers start w/1 counter {\"value\":8}"))
           .isEqualTo("roster: worker w/1 already exists, with type counter\nexit 1");
       assertThat(run(node, "workers start v clock"))
           .isEqualTo("roster: expected one of the worker types [counter], got: clock\nexit 1");
@@ -59,7 +60,7 @@ class WorkerCommandsIT {
 
       assertThat(run(node, "workers stop w/1 --json")).isEqualTo("{\"stopped\":\"w/1\"}");
       assertThat(run(node, "workers stop w/1")).isEqualTo("roster: no such worker: w/1\nexit 1");
-      assertThat(run(node, "workers start w/1 counter {value:9} --json"))
+      assertThat(run(node, "workers start w/1 counter {\"value\":9} --json"))
           .contains("\"node\":\"a\"");
       assertThat(run(node, "call w/1 counter.Get")).isEqualTo("9");
     }
@@ -76,7 +77,7 @@ class WorkerCommandsIT {
           .isEqualTo("roster: expected a name such as counter/ID, got: ada\nexit 1");
       assertThat(run(node, "workers start counter/ada counter")).endsWith("counter/ada on a");
       assertThat(run(node, "workers start counter/ada counter")).endsWith("running\nexit 1");
-      assertThat(run(node, "call counter/ada counter.Add {amount:2}")).isEqualTo("2");
+      assertThat(run(node, "call counter/ada counter.Add {\"amount\":2}")).isEqualTo("2");
       assertThat(run(node, "workers stop counter/ada")).startsWith("stopped counter/ada");
       assertThat(run(node, "call counter/ada counter.Get --timeout=30000")).isEqualTo("0");
     }

@@ -169,8 +169,8 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
   /** Unlike the HTTP port, it accepts every key and has the status 409 for every failed call. */
   private Object call(Request request, String key) {
     var name = new ProcessName(request.segment("name"));
-    JsonMessages json = messages.inForm(request.optional(JsonMessages.FORM, ""));
-    var call = JsonCall.read(parts.system(), json, request.required("type"), request.body());
+    boolean isStandard = JsonMessages.isStandard(request.optional(JsonMessages.FORM, ""));
+    var call = JsonCall.read(parts.system(), messages, request.required("type"), request.body());
     Optional<WorkerType<?, ?, ?>> once =
         fleet.refs().typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
     WorkerRef<Object> to = GlobalRef.of(parts.system(), fleet, name);
@@ -184,8 +184,8 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     try {
       Object reply =
           HttpFailure.valueOf(to.call(call::message, CallTimeout.of(request)), "call " + name);
-      body.putAll(JsonCall.write(reply, it -> json.writeUnder("reply", it)).asMap());
-      var typed = JsonCall.write(reply, json::writeReply);
+      var typed = JsonCall.write(reply, messages::writeReply);
+      body.put("reply", isStandard ? typed : JsonCall.write(reply, messages::write));
       if (!typed.equals(body.get("reply"))) {
         body.put("typedReply", typed);
       }
@@ -225,7 +225,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     return admin
         .keptStates()
         .read(new ProcessName(request.segment("worker")), request.segment("id"))
-        .<Object>map(state -> messages.writeUnder("state", state))
+        .<Object>map(state -> Map.of("state", messages.write(state)))
         .orElseGet(() -> noState(request));
   }
 

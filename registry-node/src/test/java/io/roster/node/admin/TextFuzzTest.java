@@ -2,6 +2,7 @@ package io.roster.node.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.Type;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -82,6 +83,23 @@ class TextFuzzTest {
           },
           IllegalArgumentException.class);
     }
+  }
+
+  @Test
+  void protobuf_messages_as_json() {
+    var messages = new JsonMessages(Map.of("type", Type.class), MessageTypes.standard());
+    String option = "{\"options\":[{\"value\":{\"@type\":\"t/google.protobuf.%s\",\"value\":%s}}]}";
+
+    Fuzz.decoder(
+        bytes(
+            "{\"name\":\"a\",\"fields\":[{\"kind\":\"TYPE_BOOL\",\"number\":1,\"packed\":true}]}",
+            option.formatted("Timestamp", "\"2026-01-01T00:00:00.5+01:00\""),
+            option.formatted("Duration", "\"1.5s\""),
+            option.formatted("UInt64Value", "1e3"),
+            option.formatted("BytesValue", "\"YQ==\""),
+            option.formatted("Struct", "{\"a\":[1,null,{}]}")),
+        bytes -> messages.read("type", text(bytes), Optional.empty()),
+        IllegalArgumentException.class);
   }
 
   @Test

@@ -114,19 +114,19 @@ public final class MessageRoutes {
 
   private void call(PortRequest request, Recipient to) throws IOException {
     String type = messageType(request, to);
-    JsonMessages json = json(request);
-    JsonCall call = PortRequest.valid(() -> JsonCall.read(system, json, type, request.body()));
+    checkForm(request);
+    JsonCall call = PortRequest.valid(() -> JsonCall.read(system, messages, type, request.body()));
     call.requireReplyHandle();
     Object reply =
         HttpFailure.valueOf(
             withKey(request, to).call(call::message, timeout(request)), "call " + to.ref.name());
-    request.respond(200, Map.of("reply", JsonCall.write(reply, json::writeReply)));
+    request.respond(200, Map.of("reply", JsonCall.write(reply, messages::writeReply)));
   }
 
   private void cast(PortRequest request, Recipient to) throws IOException {
     String type = messageType(request, to);
-    Object message =
-        PortRequest.valid(() -> json(request).read(type, request.body(), Optional.empty()));
+    checkForm(request);
+    Object message = PortRequest.valid(() -> messages.read(type, request.body(), Optional.empty()));
     var _ = HttpFailure.valueOf(to.ref.cast(message, timeout(request)), "cast to " + to.ref.name());
     request.respond(202, Map.of());
   }
@@ -168,8 +168,8 @@ public final class MessageRoutes {
         given);
   }
 
-  private JsonMessages json(PortRequest request) {
-    return PortRequest.valid(() -> messages.inForm(request.query(JsonMessages.FORM, "")));
+  private static void checkForm(PortRequest request) {
+    var _ = PortRequest.valid(() -> JsonMessages.isStandard(request.query(JsonMessages.FORM, "")));
   }
 
   private static Duration timeout(PortRequest request) {

@@ -24,7 +24,7 @@ final class RequestBody implements AutoCloseable {
   /** A parsed value takes far more heap than its text. */
   private static final int VALUE_BYTES = 100;
 
-  private static final CharMatcher BEFORE_VALUE = CharMatcher.anyOf(",;[{");
+  private static final CharMatcher BEFORE_VALUE = CharMatcher.anyOf(",[{");
 
   private final Supplier<Backlog> backlogs;
   private Runnable release = () -> {};

@@ -174,7 +174,7 @@ class HttpCallsIT {
       Response response =
           switch (i % 5) {
             case 0 -> post(user, "names/" + name + "/till.Total", "");
-            case 1 -> post(user, "names/" + name + "/till.Tip/cast", "{cents:1}");
+            case 1 -> post(user, "names/" + name + "/till.Tip/cast", "{\"cents\":1}");
             case 2 -> user.send("GET /v1/names/" + name);
             case 3 ->
                 admin.send("POST /names/" + name + "/call?timeout=60000&type=till.Total", "{}");
@@ -202,9 +202,9 @@ class HttpCallsIT {
             "names/till%2F1",
             "names/svc%2F%C3%A9%20+%25",
             "nodes/b/names/local")) {
-      assertThat(post(user, path + "/till.Pay", "{cents:5}").get("reply"))
+      assertThat(post(user, path + "/till.Pay", "{\"cents\":5}").get("reply"))
           .hasToString("{\"Accepted\":{\"cents\":5}}");
-      assertThat(post(user, path + "/till.Tip/cast", "{cents:2}").status()).isEqualTo(202);
+      assertThat(post(user, path + "/till.Tip/cast", "{\"cents\":2}").status()).isEqualTo(202);
       await().atMost(Duration.ofMinutes(1)).until(() -> total(path) == 7);
     }
     assertThat(
@@ -229,12 +229,12 @@ class HttpCallsIT {
     Map.of("workers/till/k", "names/till%2Fk", "workers/safe/vault", "names/vault")
         .forEach(
             (worker, name) -> {
-              Response first = post(keyed, worker + "/Pay", "{cents:5}");
+              Response first = post(keyed, worker + "/Pay", "{\"cents\":5}");
               assertThat(post(rotated, name + "/till.Pay", "{ \"cents\": 5 }")).isEqualTo(first);
-              post(keyed, worker + "/Pay", "{cents:6}").isRefusal(422, "key_reused");
-              post(keyed, worker + "/Refund", "{cents:5}").isRefusal(422, "key_reused");
+              post(keyed, worker + "/Pay", "{\"cents\":6}").isRefusal(422, "key_reused");
+              post(keyed, worker + "/Refund", "{\"cents\":5}").isRefusal(422, "key_reused");
               assertThat(total(worker)).isEqualTo(5);
-              assertThat(post(other, worker + "/Pay", "{cents:5}")).isEqualTo(first);
+              assertThat(post(other, worker + "/Pay", "{\"cents\":5}")).isEqualTo(first);
               assertThat(total(worker)).isEqualTo(10);
             });
   }
@@ -249,7 +249,7 @@ class HttpCallsIT {
             "workers/till/n/Tip/cast",
             "names/till%2Fserver/till.Pay",
             "nodes/b/names/x/till.Pay")) {
-      post(keyed, path, "{cents:1}").isRefusal(400, "key_unsupported");
+      post(keyed, path, "{\"cents\":1}").isRefusal(400, "key_unsupported");
     }
     post(user.with("Idempotency-Key", "k".repeat(256)), "workers/till/n/Total", "")
         .isRefusal(400, "bad_request");
@@ -274,10 +274,10 @@ class HttpCallsIT {
   @Test
   void bad_input_is_refused_before_anything_runs() {
     String till = "workers/till/bad";
-    post(user, till + "/Pay", "{cents:1.5}").isRefusal(400, "bad_request");
+    post(user, till + "/Pay", "{\"cents\":1.5}").isRefusal(400, "bad_request");
     post(user, till + "/Pay", "[".repeat(10_000)).isRefusal(400, "bad_request");
-    post(user, till + "/Tip", "{cents:1}").isRefusal(400, "bad_request");
-    post(user, till + "/Pay/cast", "{cents:1}").isRefusal(400, "bad_request");
+    post(user, till + "/Tip", "{\"cents\":1}").isRefusal(400, "bad_request");
+    post(user, till + "/Pay/cast", "{\"cents\":1}").isRefusal(400, "bad_request");
     post(user, till + "/foreign", "").isRefusal(404, "no_such_type");
     post(user, "workers/none/1/Total", "").isRefusal(404, "no_such_type");
     post(user, "nothing", "").isRefusal(404, "no_such_route");
@@ -286,7 +286,8 @@ class HttpCallsIT {
     }
     for (String query :
         List.of("timeout=5", "timeoutMs=0", "timeoutMs=1s", "timeoutMs=9&timeoutMs=9")) {
-      user.send("POST /v1/" + till + "/Pay?" + query, "{cents:1}").isRefusal(400, "bad_request");
+      user.send("POST /v1/" + till + "/Pay?" + query, "{\"cents\":1}")
+          .isRefusal(400, "bad_request");
     }
     assertThat(total(till)).isZero();
   }
@@ -334,7 +335,7 @@ class HttpCallsIT {
             "workers/till/bank/Total",
             "names/till%2Fbank/till.Total",
             "nodes/b/names/local/till.Total")) {
-      post(shop, path, "{cents:1}").isRefusal(403, "forbidden");
+      post(shop, path, "{\"cents\":1}").isRefusal(403, "forbidden");
     }
     for (String path :
         List.of(
@@ -362,7 +363,7 @@ class HttpCallsIT {
     budget.setLimit(RequestBody.BYTES_MAX);
     try {
       post(user, "names/slow/till.Hold", "").isRefusal(503, "overloaded");
-      post(user, "names/nobody/till.Pay", "{cents:1}").isRefusal(404, "no_such_name");
+      post(user, "names/nobody/till.Pay", "{\"cents\":1}").isRefusal(404, "no_such_name");
     } finally {
       budget.setLimit(limit);
       hold.reply().reply(1);
@@ -409,10 +410,12 @@ class HttpCallsIT {
   }
 
   @Test
-  void both_ports_and_the_command_give_standard_protobuf_json_on_request() {
+  void both_ports_and_the_command_give_standard_protobuf_json() {
     String request = "POST /v1/workers/plain/json/Opened" + PATIENT;
     String standard = "\"1970-01-01T00:00:01Z\"";
-    assertThat(user.send(request).get("reply")).hasToString("{\"seconds\":1}");
+    assertThat(user.send(request).get("reply")).hasToString(standard);
+    assertThat(call(admin, "plain%2Fjson", "Opened", "{}").text())
+        .isEqualTo("{\"reply\":" + standard + "}");
     assertThat(user.send(request + "&protobuf=standard").get("reply")).hasToString(standard);
     user.send(request + "&protobuf=other").isRefusal(400, "bad_request");
 
@@ -438,7 +441,7 @@ class HttpCallsIT {
 
   @Test
   void the_admin_port_keeps_its_reply_and_adds_variants_and_codes() {
-    Response declined = call(admin, "plain%2Fadmin", "Refund", "{cents:5}");
+    Response declined = call(admin, "plain%2Fadmin", "Refund", "{\"cents\":5}");
     assertThat(declined.get("reply")).hasToString("{\"cents\":5}");
     assertThat(declined.get("typedReply")).hasToString("{\"Declined\":{\"cents\":5}}");
     assertThat(call(admin, "plain%2Fadmin", "Ratio", "").get("reply").getAsString())
@@ -451,7 +454,7 @@ class HttpCallsIT {
   @Test
   void the_admin_port_applies_a_key_where_it_can_and_refuses_none() {
     PortUser keyed = admin.with("Idempotency-Key", "k".repeat(300));
-    for (String body : List.of("{cents:5}", "{ cents: 5 }", "{cents:1}")) {
+    for (String body : List.of("{\"cents\":5}", "{ \"cents\": 5 }", "{\"cents\":1}")) {
       assertThat(call(keyed, "till%2Fop", "Pay", body).get("exactlyOnce")).hasToString("true");
       assertThat(call(keyed, "plain%2Fop", "Pay", body).get("exactlyOnce")).hasToString("false");
     }

@@ -148,13 +148,14 @@ class HttpRegistryIT {
     for (int i = 0; i < 256; i++) {
       metadata.addProperty(Character.toString(0x100 + i) + (char) (0x9000 - 31 * i), "");
     }
-    assertThat(holder.send("PUT /v1/names/hash", "{metadata:" + metadata + "}").status())
+    assertThat(holder.send("PUT /v1/names/hash", "{\"metadata\":" + metadata + "}").status())
         .isEqualTo(200);
     JsonObject tooMany = metadata.deepCopy();
     tooMany.addProperty(Character.toString(0x200) + (char) (0x9000 - 31 * 256), "");
 
-    for (String odd : List.of(tooMany.toString(), "{'\\ud800':''}", "{a:'\\udc00'}", "{a:null}")) {
-      holder.send("PUT /v1/names/hash", "{metadata:" + odd + "}").isRefusal(400, "bad_request");
+    for (String odd :
+        List.of(tooMany.toString(), "{\"\\ud800\":\"\"}", "{\"a\":\"\\udc00\"}", "{\"a\":null}")) {
+      holder.send("PUT /v1/names/hash", "{\"metadata\":" + odd + "}").isRefusal(400, "bad_request");
     }
 
     assertThat(user.send("GET /v1/names/hash").get("metadata")).isEqualTo(metadata);
@@ -181,14 +182,14 @@ class HttpRegistryIT {
     PortUser second = holder(user);
     assertThat(
             first
-                .send("PUT /v1/names/own%2Fa", "{metadata:{url:'é'}}")
+                .send("PUT /v1/names/own%2Fa", "{\"metadata\":{\"url\":\"é\"}}")
                 .get("fencingToken")
                 .getAsJsonPrimitive()
                 .isString())
         .isTrue();
     assertThat(user.send("GET /v1/names/-?name=own/a").get("metadata"))
         .hasToString("{\"url\":\"é\"}");
-    assertThat(first.send("PUT /v1/names/own%2Fa", "{metadata:{load:'2'}}").status())
+    assertThat(first.send("PUT /v1/names/own%2Fa", "{\"metadata\":{\"load\":\"2\"}}").status())
         .isEqualTo(200);
     assertThat(user.send("GET /v1/names/own%2Fa").get("metadata")).hasToString("{\"load\":\"2\"}");
     long token = acquire(first, "locks/own");
@@ -209,15 +210,15 @@ class HttpRegistryIT {
     PortUser holder = holder(user);
     user.send("PUT /v1/lease").isRefusal(400, "bad_request");
     user.send("POST /v1/lease?ttlMs=10").isRefusal(400, "bad_request");
-    user.send("POST /v1/lease", "{ttlMs:60000}").isRefusal(400, "bad_request");
+    user.send("POST /v1/lease", "{\"ttlMs\":60000}").isRefusal(400, "bad_request");
     user.with("Idempotency-Key", "k").send("POST /v1/lease").isRefusal(400, "key_unsupported");
     user.with("Roster-Lease", "guess").send("PUT /v1/lease").isRefusal(410, "lease_ended");
     for (String body :
         List.of(
-            "{url:x}",
-            "{metadata:{a:[]}}",
-            "{metadata:{fence:z}}",
-            "{metadata:{a:" + "x".repeat(1024) + "}}")) {
+            "{\"url\":\"x\"}",
+            "{\"metadata\":{\"a\":[]}}",
+            "{\"metadata\":{\"fence\":\"z\"}}",
+            "{\"metadata\":{\"a\":\"" + "x".repeat(1024) + "\"}}")) {
       holder.send("PUT /v1/names/bad", body).isRefusal(400, "bad_request");
     }
     holder.send("PUT /v1/names/$lock%2Fbad").isRefusal(403, "forbidden");
@@ -365,7 +366,9 @@ class HttpRegistryIT {
   @Test
   void prometheus_gets_the_targets_that_its_token_allows() throws Exception {
     for (String name : List.of("sd.a", "sd.b")) {
-      holder(user).send("PUT /v1/names/" + name, "{metadata:{address:'h:1'}}").get("fencingToken");
+      holder(user)
+          .send("PUT /v1/names/" + name, "{\"metadata\":{\"address\":\"h:1\"}}")
+          .get("fencingToken");
     }
     try (var port = startingPort(Duration.ZERO)) {
       port.serveWhen(() -> true, () -> true);

@@ -1,5 +1,7 @@
 package io.roster.node.http.internal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +25,10 @@ class HttpTokensTest {
 
   private static final String HASH = HttpToken.hash("secret");
   private static final String LINE =
-      "{name:shop,verbs:[call],prefixes:['cart/'],messages:['cart.*'],sha256:'" + HASH + "'}";
+      """
+      {"name":"shop","verbs":["call"],"prefixes":["cart/"],"messages":["cart.*"],"sha256":"%s"}\
+      """
+          .formatted(HASH);
 
   @TempDir Path folder;
 
@@ -72,6 +77,12 @@ class HttpTokensTest {
     Files.writeString(file, "{\n" + LINE);
     assertThat(tokens.find(HASH)).isPresent();
     Files.writeString(file, "{\n# " + LINE);
+    assertThat(tokens.find(HASH)).isEmpty();
+    Files.writeString(file, "\uFEFF" + LINE, UTF_16LE);
+    assertThat(tokens.find(HASH)).isPresent();
+    Files.writeString(file, "# Zoë\n" + LINE, ISO_8859_1);
+    assertThat(tokens.find(HASH)).isPresent();
+    Files.writeString(file, "\uFEFF# " + LINE + "\n{", UTF_16LE);
     assertThat(tokens.find(HASH)).isEmpty();
     Files.writeString(file, LINE);
     assertThat(tokens.find(HASH)).isPresent();

@@ -142,8 +142,8 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   private <A> Object call(RemoteFunction<A, ?> function, Request request) {
-    JsonMessages json = messages.inForm(request.optional(JsonMessages.FORM, ""));
-    A argument = json.argument(function.name(), function.argument(), request.body());
+    boolean isStandard = JsonMessages.isStandard(request.optional(JsonMessages.FORM, ""));
+    A argument = messages.argument(function.name(), function.argument(), request.body());
     var result =
         parts.toolbox().rpc().call(node(request), function, argument, CallTimeout.of(request));
     if (result instanceof RpcResult.Raised<?> raised) {
@@ -154,7 +154,8 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
       return Answer.conflict(function.name() + ": " + Words.of(result));
     }
     try {
-      return json.writeUnder("result", returned.value());
+      Object value = returned.value();
+      return Map.of("result", isStandard ? messages.writeReply(value) : messages.write(value));
     } catch (IllegalArgumentException e) {
       return Answer.conflict(
           function.name() + " ran, but its result cannot be written as JSON: " + e.getMessage());

@@ -16,7 +16,8 @@ final class CallFlags {
   @Option(
       names = "--protobuf",
       paramLabel = "FORM",
-      description = "'standard' prints protobuf messages as Protobuf's standard JSON.")
+      description =
+          "'standard' prints the names of variants. Protobuf messages always have their standard JSON.")
   private String form = "";
 
   String query() {

@@ -44,10 +44,15 @@ import org.jspecify.annotations.Nullable;
  * path of the field.
  *
  * @param gson creates empty collections, and reads the remaining classes, such as {@code URI}
+ * @param whole the class of the message or argument
  * @param replyTo fills every reply handle; empty unless the message is a call
  */
 record JsonBinding(
-    Gson gson, LocalCodec<?> codec, JsonProtobuf protobuf, Optional<ReplyTo<Object>> replyTo) {
+    Gson gson,
+    LocalCodec<?> codec,
+    JsonProtobuf protobuf,
+    Class<?> whole,
+    Optional<ReplyTo<Object>> replyTo) {
 
   private static final Map<Class<?>, Object> EMPTY =
       Map.of(
@@ -107,7 +112,7 @@ record JsonBinding(
     } else if (raw.isInterface() && raw.isSealed()) {
       return variant(raw, field);
     } else if (Message.class.isAssignableFrom(raw)) {
-      return protobuf.read(raw.asSubclass(Message.class), field);
+      return protobuf.read(raw.asSubclass(Message.class), field, whole);
     }
     return raw == Object.class ? any(field) : create(field, () -> gson.fromJson(field.json(), raw));
   }

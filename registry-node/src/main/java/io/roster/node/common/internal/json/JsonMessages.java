@@ -2,7 +2,6 @@ package io.roster.node.common.internal.json;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.base.Suppliers;
 import com.google.common.primitives.Primitives;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Converts between JSON and the registered message types. A record is named by its alias, a variant
@@ -26,29 +24,20 @@ import java.util.function.Supplier;
  */
 public final class JsonMessages {
 
-  /** The query parameter for {@link #inForm}. */
+  /** The query parameter for {@link #isStandard}. */
   public static final String FORM = "protobuf";
-
-  private static final String BY_FIELDS = "ByFields";
 
   private final Map<String, Class<?>> types;
   private final MessageTypes codec;
+  private final JsonProtobuf protobuf;
   private final Gson plain;
-  private final Gson byFields;
   private final Gson states;
   private final Gson replies;
-  private final boolean isStandard;
-  private final Supplier<JsonMessages> standard;
 
   public JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
-    this(types, codec, false);
-  }
-
-  private JsonMessages(Map<String, Class<?>> types, MessageTypes codec, boolean isStandard) {
     this.types = types;
     this.codec = codec;
-    this.isStandard = isStandard;
-    standard = Suppliers.memoize(() -> new JsonMessages(types, codec, true));
+    protobuf = new JsonProtobuf(types.values());
     JsonSerializer<Number> numbers =
         (number, _, _) ->
             Double.isFinite(number.doubleValue())
@@ -57,30 +46,24 @@ public final class JsonMessages {
     var builder =
         new GsonBuilder()
             .disableHtmlEscaping()
-            .registerTypeAdapterFactory(new JsonValues(codec.unwrap(LocalCodec.class)));
+            .registerTypeAdapterFactory(new JsonValues(codec.unwrap(LocalCodec.class)))
+            .registerTypeHierarchyAdapter(Message.class, protobuf.nullSafe());
     for (var type : List.of(double.class, Double.class, float.class, Float.class)) {
       builder.registerTypeAdapter(type, numbers);
     }
     plain = builder.create();
     states = builder.registerTypeAdapterFactory(new JsonVariants()).create();
-    JsonSerializer<Message> protobuf =
-        isStandard
-            ? new StandardProtobuf(types.values())
-            : (message, _, out) -> out.serialize(JsonProtobuf.fieldsOf(message));
-    byFields = plain.newBuilder().registerTypeHierarchyAdapter(Message.class, protobuf).create();
-    replies =
-        builder
-            .enableComplexMapKeySerialization()
-            .serializeNulls()
-            .registerTypeHierarchyAdapter(Message.class, protobuf)
-            .create();
+    replies = builder.enableComplexMapKeySerialization().serializeNulls().create();
   }
 
-  /** Chooses the form of protobuf messages: {@code standard}, or the default if it is empty. */
-  public JsonMessages inForm(String form) {
+  /**
+   * Whether a request has {@code protobuf=standard}. Protobuf messages have their standard JSON
+   * either way, but the admin port then uses {@link #writeReply} instead of {@link #write}.
+   */
+  public static boolean isStandard(String form) {
     checkArgument(
         form.isEmpty() || form.equals("standard"), "expected protobuf=standard, got: %s", form);
-    return form.isEmpty() ? this : standard.get();
+    return !form.isEmpty();
   }
 
   public Map<String, Class<?>> types() {
@@ -140,8 +123,7 @@ public final class JsonMessages {
 
   private Object bind(String name, Class<?> type, String json, Optional<ReplyTo<Object>> replyTo) {
     try {
-      var protobuf = new JsonProtobuf(new PackedTypes(type, types.values()), isStandard);
-      return new JsonBinding(plain, codec.unwrap(LocalCodec.class), protobuf, replyTo)
+      return new JsonBinding(plain, codec.unwrap(LocalCodec.class), protobuf, type, replyTo)
           .read(type, JsonParsing.parse(json));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
@@ -155,31 +137,11 @@ public final class JsonMessages {
   }
 
   /**
-   * Writes a value under {@code key}, where a protobuf message has the private fields of its class.
-   * A value with such a message is therefore repeated under {@code keyByFields}, for people. The
-   * standard form is written once, as a reply.
+   * The value under {@code key} in a response of the admin port. A node of cluster version 9 shows
+   * the private fields of protobuf messages there, and adds a readable copy under another key.
    */
-  public JsonObject writeUnder(String key, Object value) {
-    var body = new JsonObject();
-    if (isStandard) {
-      body.add(key, writeReply(value));
-      return body;
-    }
-    JsonElement readable = byFields.toJsonTree(value);
-    try {
-      body.add(key, write(value));
-    } catch (RuntimeException | StackOverflowError _) {
-      body.add(key, readable); // the private fields of a map lead to its descriptors
-    }
-    if (!readable.equals(body.get(key))) {
-      body.add(key + BY_FIELDS, readable);
-    }
-    return body;
-  }
-
-  /** The form for people of what {@link #writeUnder} has written. */
   public static JsonElement readable(JsonObject body, String key) {
-    return body.get(body.has(key + BY_FIELDS) ? key + BY_FIELDS : key);
+    return body.get(body.has(key + "ByFields") ? key + "ByFields" : key);
   }
 
   /** Like {@link #write}, but names variants. */
@@ -187,7 +149,7 @@ public final class JsonMessages {
     return states.toJsonTree(state);
   }
 
-  /** Writes variants, protobuf messages and the keys of maps as {@link #read} takes them. */
+  /** Writes variants and the keys of maps as {@link #read} takes them. */
   public JsonElement writeReply(Object reply) {
     return replies.toJsonTree(reply);
   }

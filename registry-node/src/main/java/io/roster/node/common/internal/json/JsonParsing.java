@@ -1,80 +1,42 @@
 package io.roster.node.common.internal.json;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
+import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.regex.Pattern;
 
-/**
- * Parses the JSON that a person has written. It may have comments, single quotes and words without
- * quotes, which are convenient in a shell. Unlike Gson's parser, this one refuses a repeated key.
- */
+/** Parses strict JSON. Unlike Gson's own tree parser, it refuses a repeated key. */
 final class JsonParsing {
 
   private static final int DEPTH_MAX = 100;
+  private static final TypeAdapter<JsonElement> SCALARS = new Gson().getAdapter(JsonElement.class);
   private static final Pattern PLACE = Pattern.compile("line \\d+ column \\d+");
-  private static final Pattern TRAILING_COMMA = Pattern.compile(",\\s*+[}\\]]");
-
-  /** Word processors and chat programs replace straight quotes with these. */
-  private static final String CURLY_QUOTES = "“”„‘’";
 
   private JsonParsing() {}
 
   /** Throws {@link IllegalArgumentException} unless the text is exactly one value. */
   static JsonField parse(String text) {
-    if (text.stripLeading().startsWith("```")) {
-      throw JsonField.error("", "expected JSON, got: a Markdown code fence");
-    }
-    try {
-      return parse(reader(text, Strictness.STRICT));
-    } catch (IOException _) {
-      return parseLeniently(text);
-    }
-  }
-
-  private static JsonField parseLeniently(String text) {
-    JsonReader in = reader(text, Strictness.LENIENT);
-    try {
-      return parse(in);
-    } catch (IOException e) {
-      String found = e instanceof EOFException ? "the end of the text" : "a syntax error";
-      String hint = TRAILING_COMMA.matcher(text).find() ? "; no comma may precede } or ]" : "";
-      throw JsonField.error(
-          JsonField.cut(in.getPath().replaceAll("^\\$\\.?|\\.$", "")),
-          "expected JSON, got: " + found + " in " + placeOf(in) + hint);
-    }
-  }
-
-  private static JsonReader reader(String text, Strictness strictness) {
     var in = new JsonReader(new StringReader(text));
-    in.setStrictness(strictness);
-    return in;
-  }
-
-  private static JsonField parse(JsonReader in) throws IOException {
-    JsonElement value = value(in, "", 0);
-    String end = placeOf(in);
-    boolean hasMore;
+    in.setStrictness(Strictness.STRICT);
     try {
-      hasMore = in.peek() != JsonToken.END_DOCUMENT;
-    } catch (IOException e) {
-      if (!in.isLenient()) {
-        throw e;
-      }
-      hasMore = true;
+      JsonElement value = value(in, "", 0);
+      var _ = in.peek(); // refuses anything but the end
+      return new JsonField("", value);
+    } catch (EOFException _) {
+      throw JsonField.error("", "expected JSON, got: the end of the text in " + placeOf(in));
+    } catch (IOException _) {
+      throw JsonField.error(
+          "",
+          "expected JSON, got: a syntax error in %s; write one value, with straight double quotes around keys and strings, and without comments or trailing commas"
+              .formatted(placeOf(in)));
     }
-    if (hasMore) {
-      throw JsonField.error("", "expected one JSON value, got: more text after " + end);
-    }
-    return new JsonField("", value);
   }
 
   private static JsonElement value(JsonReader in, String path, int depth) throws IOException {
@@ -85,8 +47,7 @@ final class JsonParsing {
     return switch (in.peek()) {
       case BEGIN_OBJECT -> object(in, path, depth);
       case BEGIN_ARRAY -> array(in, path, depth);
-      case STRING -> new JsonPrimitive(checked(in, path, in.nextString()));
-      default -> JsonParser.parseReader(in);
+      default -> SCALARS.read(in);
     };
   }
 
@@ -94,7 +55,7 @@ final class JsonParsing {
     var object = new JsonObject();
     in.beginObject();
     while (in.hasNext()) {
-      String key = checked(in, path, in.nextName());
+      String key = in.nextName();
       String inner = JsonField.pathOf(path, key);
       if (object.has(key)) {
         throw JsonField.repeatedKey(inner);
@@ -113,14 +74,6 @@ final class JsonParsing {
     }
     in.endArray();
     return array;
-  }
-
-  /** A lenient reader takes curly quotes for a part of the word. */
-  private static String checked(JsonReader in, String path, String word) {
-    if (in.isLenient() && !word.isEmpty() && CURLY_QUOTES.indexOf(word.charAt(0)) >= 0) {
-      throw JsonField.error(path, "expected straight quotes, got: " + JsonField.cut(word));
-    }
-    return word;
   }
 
   private static String placeOf(JsonReader in) {

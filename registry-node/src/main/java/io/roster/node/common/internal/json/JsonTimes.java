@@ -19,32 +19,48 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.Date;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/**
- * Dates, times and durations in JSON. They are written in ISO 8601. They are also read as databases
- * and logs print them, if that is unambiguous: the year comes first, and an instant has an offset.
- */
+/** Dates, times and durations in JSON, as ISO 8601 text. An instant needs an offset. */
 final class JsonTimes {
 
   private static final int CHARS_MAX = 100;
 
-  private static final Pattern DATE_AND_TIME =
-      Pattern.compile(
-          """
-          (?: (?<year>\\d{4}) [-/.] (?<month>\\d\\d?) [-/.] (?<day>\\d\\d?) (?:$|T|\\s+) )?
-          (?: (?<hour>\\d\\d?) : (?<minute>\\d\\d) (?<seconds>:\\d\\d (?:[.,]\\d{1,9})? )? \\s*
-              (?<utc>Z|UTC|GMT)? (?: (?<hours>[-+]\\d\\d) (?: :? (?<minutes>\\d\\d) )? )?
-              (?<zone>\\[.+])? )?
-          """,
-          Pattern.COMMENTS | Pattern.CASE_INSENSITIVE);
+  /** The default parsers refuse some offsets of ISO 8601, such as +0100 and +01. */
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .append(DateTimeFormatter.ISO_LOCAL_TIME)
+          .parseLenient()
+          .appendOffset("+HH", "Z")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
+
+  private static final DateTimeFormatter DATE_AND_TIME =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE)
+          .appendLiteral('T')
+          .append(TIME)
+          .appendPattern("['['VV']']")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
+
+  /** Only the first form reaches {@link Instant#MAX}. */
+  private static final DateTimeFormatter INSTANT =
+      new DateTimeFormatterBuilder()
+          .appendOptional(DateTimeFormatter.ISO_INSTANT)
+          .appendOptional(DATE_AND_TIME)
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   private record Format(String what, Function<String, Object> parse) {}
 
@@ -53,17 +69,20 @@ final class JsonTimes {
   private static final Map<Class<?>, Format> FORMATS =
       Map.ofEntries(
           format(Duration.class, "a duration such as 90s or PT1M30S", JsonTimes::duration),
-          format(Instant.class, MOMENT, Instant::parse),
-          format(Date.class, MOMENT, text -> Date.from(Instant.parse(text))),
-          format(OffsetDateTime.class, MOMENT, OffsetDateTime::parse),
-          format(ZonedDateTime.class, MOMENT, ZonedDateTime::parse),
+          format(Instant.class, MOMENT, text -> INSTANT.parse(text, Instant::from)),
+          format(Date.class, MOMENT, text -> Date.from(INSTANT.parse(text, Instant::from))),
+          format(OffsetDateTime.class, MOMENT, text -> OffsetDateTime.parse(text, DATE_AND_TIME)),
+          format(ZonedDateTime.class, MOMENT, text -> ZonedDateTime.parse(text, DATE_AND_TIME)),
           format(LocalDate.class, "a date such as 2026-03-04", LocalDate::parse),
           format(
               LocalDateTime.class,
               "a time without an offset, such as 2026-03-04T10:15:30",
               LocalDateTime::parse),
           format(LocalTime.class, "a time of day such as 22:15:30", LocalTime::parse),
-          format(OffsetTime.class, "a time of day such as 22:15:30+01:00", OffsetTime::parse),
+          format(
+              OffsetTime.class,
+              "a time of day such as 22:15:30+01:00",
+              text -> OffsetTime.parse(text, TIME)),
           format(MonthDay.class, "a month and a day such as --03-04", MonthDay::parse),
           format(Period.class, "a period such as P1Y2M3D", Period::parse),
           format(Year.class, "a year such as 2026", Year::parse),
@@ -94,7 +113,9 @@ final class JsonTimes {
       throw field.expected(format.what);
     }
     try {
-      return format.parse.apply(isoTime(text));
+      // RFC 3339 allows a space for the T, and ISO 8601 a comma before the fraction of a second.
+      return format.parse.apply(
+          text.replaceFirst("(?<=-\\d\\d) (?=\\d)", "T").replaceFirst("(?<=:\\d\\d),", "."));
     } catch (DateTimeException | ArithmeticException | IllegalArgumentException _) {
       throw field.expected(format.what);
     }
@@ -109,36 +130,5 @@ final class JsonTimes {
     Duration duration = Quantities.duration(text, ChronoUnit.SECONDS);
     checkArgument(duration.abs().toNanos() < Long.MAX_VALUE);
     return duration;
-  }
-
-  /** Returns other text unchanged. */
-  private static String isoTime(String text) {
-    Matcher time = DATE_AND_TIME.matcher(text);
-    if (!time.matches()) {
-      return text;
-    }
-    var iso = new StringBuilder();
-    if (time.group("year") != null) {
-      iso.append(time.group("year") + "-" + padded(time, "month") + "-" + padded(time, "day"));
-    }
-    if (time.group("hour") != null) {
-      iso.append(iso.isEmpty() ? "" : "T")
-          .append(padded(time, "hour") + ":" + time.group("minute"))
-          .append(Objects.requireNonNullElse(time.group("seconds"), ":00").replace(',', '.'))
-          .append(offset(time))
-          .append(Objects.requireNonNullElse(time.group("zone"), ""));
-    }
-    return iso.toString();
-  }
-
-  private static String offset(Matcher time) {
-    if (time.group("hours") == null) {
-      return time.group("utc") == null ? "" : "Z";
-    }
-    return time.group("hours") + ":" + Objects.requireNonNullElse(time.group("minutes"), "00");
-  }
-
-  private static String padded(Matcher time, String group) {
-    return String.format(Locale.ROOT, "%02d", Integer.parseInt(time.group(group)));
   }
 }

@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.graph.Traverser;
 import com.google.protobuf.Any;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Empty;
 import com.google.protobuf.FieldMask;
@@ -13,17 +12,16 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.TypeRegistry;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * The types that an {@code Any} may name: those in the {@code .proto} files that the given classes
- * use or import. So no text from a request loads a class. Not thread-safe.
+ * use or import. So no text from a request loads a class.
  */
 final class PackedTypes {
 
@@ -37,38 +35,21 @@ final class PackedTypes {
           Struct.class,
           Timestamp.class);
 
-  private final Iterable<Class<?>> roots;
-  private final Map<String, Descriptor> byName = new HashMap<>();
+  private PackedTypes() {}
 
-  PackedTypes(Class<?> declared, Iterable<Class<?>> registered) {
-    roots = Iterables.concat(List.of(declared), registered, WELL_KNOWN);
-  }
-
-  Map<String, Descriptor> all() {
-    if (byName.isEmpty()) {
-      for (Object part : Traverser.<Object>forGraph(PackedTypes::partsOf).breadthFirst(roots)) {
-        if (part instanceof Descriptor type) {
-          byName.putIfAbsent(type.getFullName(), type);
-        }
+  static TypeRegistry of(Class<?> declared, Iterable<Class<?>> registered) {
+    var registry = TypeRegistry.newBuilder();
+    Iterable<Class<?>> roots = Iterables.concat(List.of(declared), registered, WELL_KNOWN);
+    for (Object part : Traverser.<Object>forGraph(PackedTypes::partsOf).breadthFirst(roots)) {
+      if (part instanceof Descriptor type) {
+        registry.add(type); // with its whole file, and the files that it imports
       }
     }
-    return byName;
-  }
-
-  Descriptor find(JsonField url) {
-    String what = "type.googleapis.com/ and the full name of a registered protobuf message";
-    String text = url.text(what);
-    Descriptor type = all().get(text.substring(text.lastIndexOf('/') + 1));
-    if (type == null || !text.contains("/")) {
-      throw url.expected(what);
-    }
-    return type;
+    return registry.build();
   }
 
   private static Iterable<?> partsOf(Object whole) {
     return switch (whole) {
-      case FileDescriptor file -> Iterables.concat(file.getMessageTypes(), file.getDependencies());
-      case Descriptor type -> Iterables.concat(type.getNestedTypes(), List.of(type.getFile()));
       case ParameterizedType type ->
           Iterables.concat(List.of(type.getActualTypeArguments()), List.of(type.getRawType()));
       case Class<?> type when type.isSealed() -> List.of(type.getPermittedSubclasses());

@@ -3,9 +3,6 @@ package io.roster.node.common.internal.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Timestamp;
 import io.roster.net.codec.MessageTypes;
 import java.math.BigInteger;
 import java.time.DayOfWeek;
@@ -13,6 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.OffsetTime;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,14 +72,15 @@ class JsonBindingTest {
               Locale.class,
               DayOfWeek.class,
               Instant.class,
+              ZonedDateTime.class,
+              OffsetTime.class,
               LocalDate.class,
               LocalDateTime.class,
               Duration.class,
               Line.class,
               Order.class,
               Wish.class,
-              Wish[].class,
-              Timestamp.class)
+              Wish[].class)
           .collect(Collectors.toUnmodifiableMap(Class::getSimpleName, type -> type));
 
   private final JsonMessages messages = new JsonMessages(Map.of(), MessageTypes.standard());
@@ -101,15 +101,19 @@ class JsonBindingTest {
           double        | "1.5"                              | 1.5
           boolean       | "TRUE"                             | true
           String        | 1.50                               | 1.50
-          DayOfWeek     | monday                             | MONDAY
+          DayOfWeek     | "monday"                           | MONDAY
           Locale        | "de-CH"                            | de_CH
-          Instant       | "2026-03-04 10:15:30Z"             | 2026-03-04T10:15:30Z
-          Instant       | "2026-03-04T10:15:30+0000"         | 2026-03-04T10:15:30Z
           Instant       | "2026-03-04 12:15:30.5+02"         | 2026-03-04T10:15:30.500Z
-          Instant       | "2026-03-04 05:15:30 -0500"        | 2026-03-04T10:15:30Z
-          Instant       | "2026/3/4 10:15 UTC"               | 2026-03-04T10:15:00Z
-          LocalDateTime | "2026-03-04 10:15:30"              | 2026-03-04T10:15:30
-          LocalDate     | "2026/03/04"                       | 2026-03-04
+          Instant       | "2026-03-04T10:15Z"                | 2026-03-04T10:15:00Z
+          Instant       | "2026-03-04T10:15:30+0000"         | 2026-03-04T10:15:30Z
+          Instant       | "2026-03-04T12:15:30,5+02"         | 2026-03-04T10:15:30.500Z
+          Instant       | "2026-03-04T05:15:30-05:30"        | 2026-03-04T10:45:30Z
+          Instant       | "2026-03-04T11:15+01:00[CET]"      | 2026-03-04T10:15:00Z
+          Instant       | "+1000000000-12-31T23:59:59Z"      | +1000000000-12-31T23:59:59Z
+          ZonedDateTime | "2026-10-25T02:30+01:00[CET]"      | 2026-10-25T02:30+01:00[CET]
+          OffsetTime    | "10:15+0530"                       | 10:15+05:30
+          LocalDateTime | "2026-03-04T10:15:30"              | 2026-03-04T10:15:30
+          LocalDate     | "2026-03-04"                       | 2026-03-04
           Duration      | "PT90S"                            | PT1M30S
           Duration      | "1m30s"                            | PT1M30S
           """)
@@ -133,21 +137,23 @@ class JsonBindingTest {
           Line      | {"item":"a"}                          | expected the component count
           Line      | {"item":"a","count":1,"count":2}      | at count: expected this key once
           Line      | {"item":"a","count":1,"nite":"x"}     | at nite: expected one of the keys
-          Line      | {“item”:“a”,“count”:1}                | expected straight quotes
-          Line      | {"item":"a","count":1} {}             | expected one JSON value
-          Line      | {"item":"a","count":1,}               | no comma may precede
+          Line      | {“item”:“a”,“count”:1}                | straight double quotes
+          Line      | {"item":"a","count":1} {}             | write one value
+          Line      | {"item":"a","count":1,}               | or trailing commas
+          Line      | {item:a,count:1}                      | straight double quotes
+          Line      | {'item':'a','count':1}                | straight double quotes
+          Line      | {"item":"a","count":1} // note        | without comments
+          Object    | [{"a":{"b":1,"b":1}}]                 | at [0].a.b: expected this key once
           Line      | {"item" "a"}                          | a syntax error in line 1
           Line      | {"item":"a"                           | the end of the text
-          Order     | {lines:[{item:a,count:1.5}]}          | at lines[0].count: expected a whole
-          Order     | {lines:[{item:a}]}                    | at lines[0].count: expected the comp
-          Order     | {lines:[{count:1}]}                   | at lines[0].item: expected the comp
-          Order     | {sizes:{"1":70000}}                   | at sizes.1: expected a whole number
-          Order     | {sizes:{"1":1,"01":2}}                | at sizes.01: expected this key once
-          Order     | {box:{content:1.9}}                   | at box.content: expected a whole
-          Order     | {tip:4294967297}                      | at tip: expected a whole number
-          Order     | {payment:{number:1}}                  | one of [Card, Cash]
-          Timestamp | {nanos:99999999999}                   | at nanos: expected a whole number
-          Timestamp | {nano:1}                              | at nano: expected one of the keys
+          Order     | {"lines":[{"item":"a","count":1.5}]}  | at lines[0].count: expected a whole
+          Order     | {"lines":[{"item":"a"}]}              | at lines[0].count: expected the comp
+          Order     | {"lines":[{"count":1}]}               | at lines[0].item: expected the comp
+          Order     | {"sizes":{"1":70000}}                 | at sizes.1: expected a whole number
+          Order     | {"sizes":{"1":1,"01":2}}              | at sizes.01: expected this key once
+          Order     | {"box":{"content":1.9}}               | at box.content: expected a whole
+          Order     | {"tip":4294967297}                    | at tip: expected a whole number
+          Order     | {"payment":{"number":1}}              | one of [Card, Cash]
           byte      | 128                                   | from -128 to 127
           long      | 9223372036854775808                   | expected a whole number
           long      | 1e999999999                           | expected a whole number
@@ -158,7 +164,11 @@ class JsonBindingTest {
           char      | "ab"                                  | one character
           UUID      | "1-2-3-4-5"                           | a UUID
           DayOfWeek | "Mon"                                 | one of [MONDAY
-          Instant   | "2026-03-04 10:15:30"                 | a time with an offset
+          Instant   | "2026-03-04T10:15:30"                 | a time with an offset
+          Instant   | "2026/3/4 10:15 UTC"                  | such as 2026-03-04T10:15:30Z
+          Instant   | "2026-02-30T10:15+01"                 | a time with an offset
+          LocalDate | "2026/03/04"                          | a date such as
+          Duration  | "1,5s"                                | a duration
           Instant   | 1772619330                            | a time with an offset
           LocalDate | "03/04/2026"                          | a date such as
           LocalDate | "2026-02-30"                          | a date such as
@@ -178,7 +188,7 @@ class JsonBindingTest {
         "{\"item\":\"zoë\",\"count\":2,\"note\":null}",
         "{\"item\":\"zoë\",\"count\":2,\"note\":null,\"extra\":1}",
         "\uFEFF{\r\n\t\"count\": \"2\",\r\n\t\"item\": \"zo\\u00eb\"\r\n}\r\n",
-        "{'item': 'zoë', count: 2} // a comment"
+        "{ \"item\": \"zoë\", \"count\": 2.0 }"
       })
   void an_optional_may_be_omitted_in_any_spelling_of_the_record(String json) {
     assertThat(read("Line", json)).isEqualTo(new Line("zoë", 2, Optional.empty()));
@@ -188,7 +198,7 @@ class JsonBindingTest {
   void a_constructor_may_replace_null_and_a_nested_flag_may_be_omitted() {
     var plain = new Wish(List.of(), false);
 
-    assertThat(read("Wish", "{tags:null,isGift:false}")).isEqualTo(plain);
+    assertThat(read("Wish", "{\"tags\":null,\"isGift\":false}")).isEqualTo(plain);
     assertThat((Wish[]) read("Wish[]", "[{}]")).containsExactly(plain);
   }
 
@@ -206,7 +216,7 @@ class JsonBindingTest {
   @Test
   void nested_values_have_their_declared_types() {
     String json =
-        "{lines:[{item:a,count:1}],sizes:[[1,2]],box:{content:3},payment:{Card:{number:'42'}}}";
+        "{\"lines\":[{\"item\":\"a\",\"count\":1}],\"sizes\":[[1,2]],\"box\":{\"content\":3},\"payment\":{\"Card\":{\"number\":\"42\"}}}";
 
     assertThat(read("Order", json))
         .isEqualTo(
@@ -219,24 +229,11 @@ class JsonBindingTest {
   }
 
   @Test
-  void a_protobuf_message_is_read_by_the_names_of_its_fields() {
-    var colours =
-        messages.argument("f", EnumDescriptorProto.class, "{value:[{name:RED,number:2}]}");
-    var struct = messages.argument("f", Struct.class, "{fields:{a:{boolValue:true}}}");
-
-    assertThat(colours.getValue(0).getNumber()).isEqualTo(2);
-    assertThat(struct.getFieldsOrThrow("a").getBoolValue()).isTrue();
-  }
-
-  @Test
-  void a_code_fence_is_named() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> read("Line", "```json\n{}\n```"))
-        .withMessageContaining("a Markdown code fence");
-  }
-
-  @Test
   void deep_nesting_is_refused() {
+    assertThat(read("Object", "[".repeat(100) + "1" + "]".repeat(100))).isInstanceOf(List.class);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("Object", "[".repeat(101) + "1" + "]".repeat(101)))
+        .withMessageContaining("expected at most 100 nested values");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read("Object", "[".repeat(100_000)))
         .withMessageContaining("expected at most 100 nested values");

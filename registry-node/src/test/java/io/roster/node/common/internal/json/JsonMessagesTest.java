@@ -105,10 +105,10 @@ class JsonMessagesTest {
   void a_duration_is_iso_text_and_must_not_be_null() {
     var waits = new JsonMessages(Map.of("wait", Wait.class), MessageTypes.standard());
 
-    assertThat(waits.read("wait", "{time:PT2S}", Optional.empty()))
+    assertThat(waits.read("wait", "{\"time\":\"PT2S\"}", Optional.empty()))
         .isEqualTo(new Wait(Duration.ofSeconds(2)));
     assertThat(waits.write(Duration.ofSeconds(2)).getAsString()).isEqualTo("PT2S");
-    assertThatThrownBy(() -> waits.read("wait", "{time:null}", Optional.empty()))
+    assertThatThrownBy(() -> waits.read("wait", "{\"time\":null}", Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
