@@ -45,6 +45,11 @@
       <scope>compile</scope>
     </dependency>
     <dependency>
+      <!-- Decodes the file with a client's secret. -->
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-web-server</artifactId>
       <version>${spring-boot.version}</version>

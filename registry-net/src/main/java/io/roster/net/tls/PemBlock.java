@@ -1,6 +1,6 @@
 package io.roster.net.tls;
 
-import io.roster.net.internal.input.UserText;
+import io.roster.net.internal.input.UserBytes;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -26,7 +26,7 @@ record PemBlock(String label, String body, boolean isComplete) {
   /** The blocks in a file. The text around them may be in any encoding. */
   static List<PemBlock> all(byte[] file) {
     return BLOCK
-        .matcher(COMMENT.matcher(UserText.decodeLeniently(file)).replaceAll(""))
+        .matcher(COMMENT.matcher(UserBytes.ascii(file)).replaceAll(""))
         .results()
         .map(found -> new PemBlock(found.group(1), found.group(2), found.group(3) != null))
         .toList();
@@ -48,7 +48,7 @@ record PemBlock(String label, String body, boolean isComplete) {
     if (start.matches("30(8[0-3]|..0201).*")) {
       return "binary data (DER); convert it with 'openssl pkey' or 'openssl x509' and '-inform DER'";
     }
-    String text = UserText.decodeLeniently(file).strip();
+    String text = UserBytes.ascii(file).strip();
     if (text.startsWith("LS0tLS1CRUdJT")) {
       return "PEM that is encoded in Base64 again; decode it with 'base64 -d'";
     }

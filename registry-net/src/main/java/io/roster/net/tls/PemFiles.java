@@ -2,7 +2,7 @@ package io.roster.net.tls;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
-import io.roster.net.internal.input.UserText;
+import io.roster.net.internal.input.UserBytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -206,6 +206,6 @@ final class PemFiles {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a folder");
     }
-    return UserText.bytes(file, FILE_BYTES_MAX);
+    return UserBytes.read(file, FILE_BYTES_MAX);
   }
 }

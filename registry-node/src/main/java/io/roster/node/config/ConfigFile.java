@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValueType;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.internal.input.UserBytes;
 import io.roster.net.internal.input.UserText;
 import io.roster.node.config.internal.StoreUrl;
 import java.io.IOException;
@@ -30,23 +31,20 @@ final class ConfigFile {
 
   private static final Logger LOG = Loggers.of(ConfigFile.class);
   private static final int BYTES_MAX = 1 << 20;
-  private static final Pattern LIKE_HOCON = Pattern.compile("(?m)^\\s*roster[\\w.-]*\\s*[={]");
   private static final Pattern LIKE_YAML = Pattern.compile("(?m)^roster:\\h*(#.*)?$(?!\\s*\\{)");
   private static final Pattern LIKE_SYNTAX = Pattern.compile("\\s#|\\$\\{");
-  private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
+  private static final Pattern INCLUDE = Pattern.compile("(?m)^([^#\\n]*[{,])?\\s*include\\s");
   private static final Pattern SECRET = Pattern.compile("(?i)secret|token|password");
   private static final Pattern INDEXED = Pattern.compile("(.*?)(?:\\[(\\d{1,9})]|\\.(\\d{1,9}))");
 
   private final Path file;
   private final byte[] bytes;
-
-  /** Comments may be in any encoding. A value in another one is refused when it is used. */
   private final String text;
 
   private ConfigFile(Path file, byte[] bytes) {
     this.file = file;
     this.bytes = bytes;
-    this.text = UserText.decodeLeniently(bytes).replaceAll("\r(?!\n)", "\n");
+    this.text = UserText.decode(bytes, file.toString()).replaceAll("\r(?!\n)", "\n");
   }
 
   /**
@@ -56,7 +54,7 @@ final class ConfigFile {
    */
   static Map<String, Object> read(Path file, Map<String, String> environment) {
     try {
-      return new ConfigFile(file, UserText.bytes(file, BYTES_MAX)).values(environment);
+      return new ConfigFile(file, UserBytes.read(file, BYTES_MAX)).values(environment);
     } catch (IOException e) {
       throw new BadOption(
           "--config", "a file that can be read", file + " (" + e.getClass().getSimpleName() + ")");
@@ -69,7 +67,8 @@ final class ConfigFile {
     if (hasExtension("properties")) {
       return properties();
     }
-    if ((hasExtension("ya?ml") && !LIKE_HOCON.matcher(text).find())
+    // A pipe has no extension, so the manual promises to recognize YAML without one.
+    if (hasExtension("ya?ml")
         || (LIKE_YAML.matcher(text).find() && !text.stripLeading().startsWith("{"))) {
       return YamlOptions.read(
           text, environment, (line, problem) -> malformed("YAML", line, problem));
@@ -85,7 +84,7 @@ final class ConfigFile {
         problem = "a comma ends a value, so write numbers without one";
       }
       throw malformed(
-          hasExtension("json") ? "JSON" : "HOCON",
+          hasExtension("json") ? "strict JSON" : "HOCON",
           origin == null ? 0 : origin.lineNumber(),
           problem.replaceFirst(Pattern.quote(file + ": ") + "\\d+: ", ""));
     }
@@ -121,23 +120,11 @@ final class ConfigFile {
     return values;
   }
 
-  /** JSON with comments or trailing commas is HOCON. */
-  private Config hoconOrJson() {
-    if (hasExtension("json")) {
-      try {
-        return parse(ConfigSyntax.JSON);
-      } catch (ConfigException.Parse e) {
-        if (String.valueOf(e.getMessage()).contains("duplicate")) {
-          throw e;
-        }
-      }
-    }
-    return parse(ConfigSyntax.CONF);
-  }
-
   /** The library finds included files only if it reads the file itself, which it does as UTF-8. */
-  private Config parse(ConfigSyntax syntax) {
-    var options = ConfigParseOptions.defaults().setSyntax(syntax);
+  private Config hoconOrJson() {
+    var options =
+        ConfigParseOptions.defaults()
+            .setSyntax(hasExtension("json") ? ConfigSyntax.JSON : ConfigSyntax.CONF);
     if (Files.isRegularFile(file)) {
       if (new String(bytes, UTF_8).endsWith(text)) {
         return ConfigFactory.parseFile(file.toFile(), options);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import io.roster.net.internal.input.Quantities;
 import io.roster.node.LogLines;
@@ -67,7 +68,7 @@ class ConfigFileTest {
       """
       {"roster": {"name": "a", "port": "8000", "roles": "web,api", "data-dir": "/var/roster",
         "cluster.seeds": ["a:7001", "b:7002"], "cluster": {"unencrypted": true},
-        "stop": {"drain": "90S"}, "weight": null,}}
+        "stop": {"drain": "90S"}, "weight": null}}
       """;
 
   @TempDir private Path folder;
@@ -75,9 +76,9 @@ class ConfigFileTest {
   static Stream<Arguments> formats() {
     return Stream.of(
         arguments("node.conf", HOCON),
-        arguments("hocon.yaml", HOCON),
+        arguments("hocon", HOCON),
         arguments("node.yml", YAML),
-        arguments("yaml.conf", YAML),
+        arguments("yaml", YAML),
         arguments("node.properties", PROPERTIES),
         arguments("node.json", JSON));
   }
@@ -91,8 +92,7 @@ class ConfigFileTest {
             text.getBytes(UTF_8),
             ("\uFEFF" + text).getBytes(UTF_8),
             ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(UTF_16LE),
-            text.replace("\n", "\r").getBytes(UTF_8),
-            ("# Zoë's node\n" + text).getBytes(ISO_8859_1))) {
+            text.replace("\n", "\r").getBytes(UTF_8))) {
       var options = read(name, saved);
 
       assertThat(options.name().value()).isEqualTo("a");
@@ -154,6 +154,21 @@ class ConfigFileTest {
     assertThat(options.weight()).isEqualTo(2);
   }
 
+  @Test
+  void an_include_that_would_not_be_found_is_refused() {
+    byte[] text = "\uFEFFroster { name = a, include \"common.conf\" }".getBytes(UTF_16LE);
+
+    assertThatThrownBy(() -> read("node.conf", text)).hasMessageContaining("includes others");
+  }
+
+  @Test
+  void a_file_over_the_limit_is_refused() throws IOException {
+    String full = Strings.padEnd("roster.name = a #", 1 << 20, 'x');
+
+    assertThat(read("node.conf", full).name().value()).isEqualTo("a");
+    assertThatThrownBy(() -> read("node.conf", full + "x")).hasMessageContaining("at most 1048576");
+  }
+
   @ParameterizedTest(name = "{1}")
   @CsvSource(
       delimiter = '|',
@@ -161,6 +176,10 @@ class ConfigFileTest {
           """
           conf       | roster.weight = 0.5                  | expected a whole number, got: 0.5
           json       | {"roster": {"weight": 1.5}}          | expected a whole number, got: 1.5
+          json       | {"roster": {"weight": 1,}}           | expected a strict JSON file
+          json       | {"roster": {}, "roster": {}}         | duplicate
+          yaml       | roster { weight = 2 }                | expected lines of KEY: VALUE
+          conf       | # Zoë                                | another encoding, such as Latin-1
           conf       | roster.mailbox-max = 100.000         | 100.000, which is ambiguous
           yaml       | roster.mailbox-max: 100.000          | 100.000, which is ambiguous
           conf       | roster.data-dir = "/var/zoë"         | another encoding, such as Latin-1

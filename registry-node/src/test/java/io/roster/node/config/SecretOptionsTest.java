@@ -1,7 +1,6 @@
 package io.roster.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.membership.internal.crypto.GossipKey;
@@ -22,31 +21,6 @@ class SecretOptionsTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void a_byte_order_mark_is_no_part_of_a_secret(Charset charset) throws IOException {
-    String file = file("\uFEFFhunter2\r\n", charset);
-
-    var options =
-        read(
-            Map.of(
-                "ROSTER_CLUSTER_SECRET_FILE", file,
-                "ROSTER_ADMIN_TOKEN_FILE", file,
-                "ROSTER_STORE_PASSWORD_FILE", file));
-
-    assertThat(options.security().secret().text()).isEqualTo("hunter2");
-    assertThat(options.adminToken()).isEqualTo("hunter2");
-    assertThat(options.storePassword()).isEqualTo("hunter2");
-    assertThat(secret("ROSTER_CLUSTER_SECRET", "\uFEFFhunter2")).isEqualTo("hunter2");
-  }
-
-  @Test
-  void a_space_before_the_mark_keeps_the_secret_of_older_nodes() throws IOException {
-    String file = file(" \uFEFFhunter2\n", StandardCharsets.UTF_8);
-
-    assertThat(secret("ROSTER_CLUSTER_SECRET_FILE", file)).isEqualTo("\uFEFFhunter2");
-  }
-
-  @ParameterizedTest
   @ValueSource(strings = {"hunter2\n", " hunter2", "\"hunter2\"", "${hunter2}", "hunter2\uFFFD"})
   void what_looks_accidental_stays_in_the_secret_and_logs_a_warning(String value) {
     try (var log = new LogLines(Secrets.class)) {
@@ -57,15 +31,6 @@ class SecretOptionsTest {
           .startsWith("WARN option roster.cluster.secret: ")
           .doesNotContain("hunter2");
     }
-  }
-
-  @Test
-  void a_file_in_latin_1_is_refused_and_not_quoted() throws IOException {
-    String file = file("hunter2é", StandardCharsets.ISO_8859_1);
-
-    assertThatThrownBy(() -> secret("ROSTER_CLUSTER_SECRET_FILE", file))
-        .hasMessageContaining("Latin-1")
-        .hasMessageNotContaining("hunter2");
   }
 
   @Test

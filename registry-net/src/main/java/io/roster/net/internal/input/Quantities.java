@@ -23,14 +23,11 @@ public final class Quantities {
   private static final String NUMBER =
       "(?:\\d{1,30}(?:\\.\\d{0,30})?|\\.\\d{1,30})(?:e[+-]?\\d\\d?)?";
   private static final Pattern SIGNED = Pattern.compile("[+-]?" + NUMBER);
-  private static final Pattern AMOUNT = Pattern.compile("([+-]?" + NUMBER + ") *([a-zµ]*)");
+  private static final Pattern AMOUNT = Pattern.compile("([+-]?" + NUMBER + ") *([a-z]+)");
   private static final Pattern PART = Pattern.compile("\\G *(" + NUMBER + ") *([a-zµ]+)");
 
-  /** One point or comma before three digits is a decimal or a thousands separator. */
-  private static final Pattern AMBIGUOUS = Pattern.compile("[+-]?[1-9]\\d{0,2}[.,]\\d{3}");
-
-  private static final Pattern GROUPED =
-      Pattern.compile("[+-]?[1-9]\\d{0,2}([.,_'’ ])\\d{3}(\\1\\d{3}){0,9}");
+  /** A point before three digits can also separate thousands. */
+  private static final Pattern AMBIGUOUS = Pattern.compile("[+-]?[1-9]\\d{0,2}\\.\\d{3}");
 
   private static final String DURATION = "a duration such as 20s, 1m30s or PT30S";
   private static final BigDecimal LONG_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
@@ -47,23 +44,20 @@ public final class Quantities {
     return (int) number;
   }
 
-  /** Accepts {@code 100_000}, {@code 1,000,000} and {@code 2.0}, but not {@code 100.000}. */
+  /** Accepts {@code 100_000} and {@code 2.0}, but not {@code 100.000}. */
   public static long wholeNumber(String value) {
-    String text = normalized(value);
-    if (AMBIGUOUS.matcher(text).matches()) {
-      throw notWhole(
-          "%s, which is ambiguous; write %s without a separator"
-              .formatted(text, text.replaceAll("[.,]", "")));
+    String digits = normalized(value).replaceAll("(?<=\\d)_(?=\\d)", "");
+    if (AMBIGUOUS.matcher(digits).matches()) {
+      throw notWhole(value + ", which is ambiguous; write it without a point");
     }
-    String digits = GROUPED.matcher(text).matches() ? text.replaceAll("[^\\d-]", "") : text;
-    if (!SIGNED.matcher(digits).matches()
-        || new BigDecimal(digits).stripTrailingZeros().scale() > 0) {
-      throw notWhole(value);
+    if (!SIGNED.matcher(digits).matches()) {
+      throw notWhole(value + "; only _ may separate digits");
     }
-    if (new BigDecimal(digits).toBigInteger().bitLength() >= Long.SIZE) {
-      throw notWhole(value + " (out of range)");
+    try {
+      return new BigDecimal(digits).longValueExact();
+    } catch (ArithmeticException e) {
+      throw notWhole(value + " (a fraction, or out of range)");
     }
-    return new BigDecimal(digits).longValue();
   }
 
   private static IllegalArgumentException notWhole(String got) {
@@ -72,7 +66,7 @@ public final class Quantities {
 
   /** The duration of an option. A number without a unit is milliseconds, and logs a warning. */
   public static Duration duration(String option, String value) {
-    String text = withDecimalPoint(value);
+    String text = normalized(value);
     if (SIGNED.matcher(text).matches() && new BigDecimal(text).signum() != 0) {
       LOG.warn(
           "option {}: {} has no unit and means milliseconds; write {}s for seconds, or {}ms",
@@ -90,11 +84,11 @@ public final class Quantities {
    * @param bare the unit of a number that has none
    */
   public static Duration duration(String value, ChronoUnit bare) {
-    String text = withDecimalPoint(value);
+    String text = normalized(value);
     if (SIGNED.matcher(text).matches()) {
       return Duration.ofNanos(saturated(nanos(text, bare)));
     }
-    if (UserValues.text(value).matches("[\\d.,]+ ?M")) {
+    if (UserValues.text(value).matches("[\\d.]+ ?M")) {
       throw refusal(
           "m for minutes or d for days, because M is ambiguous and can mean months", value);
     }
@@ -140,14 +134,17 @@ public final class Quantities {
    */
   public static long bytes(String value) {
     String expected = "a size such as 16MiB";
-    String text = withDecimalPoint(value);
-    var size = AMOUNT.matcher(GROUPED.matcher(text).matches() ? "" + wholeNumber(text) : text);
+    String text = normalized(value);
+    if (text.matches(".*\\d")) {
+      return wholeNumber(value);
+    }
+    var size = AMOUNT.matcher(text);
     if (!size.matches()) {
       throw refusal(expected, value);
     }
     long unit =
         switch (size.group(2).replaceFirst("(?<=byte)s$", "")) {
-          case "", "b", "byte" -> 1;
+          case "b", "byte" -> 1;
           case "kb", "kilobyte" -> 1_000;
           case "mb", "megabyte" -> 1_000_000;
           case "gb", "gigabyte" -> 1_000_000_000;
@@ -159,17 +156,8 @@ public final class Quantities {
     return saturated(new BigDecimal(size.group(1)).multiply(BigDecimal.valueOf(unit)));
   }
 
-  /** Replaces a comma that cannot separate thousands. */
-  private static String withDecimalPoint(String value) {
-    String text = normalized(value);
-    if (text.matches("[1-9]\\d{0,2},\\d{3} *[a-z]*")) {
-      throw refusal("a number without a comma, which is ambiguous before three digits", value);
-    }
-    return text.replaceFirst("^(\\d+),(\\d{1,2})(?!\\d)", "$1.$2");
-  }
-
   private static String normalized(String value) {
-    return UserValues.BLANK.replaceFrom(UserValues.text(value), ' ').toLowerCase(Locale.ROOT);
+    return UserValues.text(value).toLowerCase(Locale.ROOT);
   }
 
   private static long saturated(BigDecimal number) {

@@ -1,7 +1,6 @@
 package io.roster.net.internal.input;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.roster.core.internal.log.Loggers;
 import java.io.IOException;
@@ -26,30 +25,18 @@ public final class Secrets {
 
   /** The secret that is the value of {@code option}. */
   public static String of(String option, String value) {
-    if (value.startsWith("\uFEFF")) {
-      warnOfMark(option);
-    }
-    return checked(option, UserText.withoutMark(value));
+    return checked(option, UserValues.withoutMark(value));
   }
 
   /**
    * The first line of a file that is not blank. A byte order mark after a space belongs to the
-   * secret: the upgrade guide relies on that.
+   * secret: clusters whose secret begins with a mark have such files.
    *
    * @throws IllegalArgumentException if the file is unreadable or blank
    */
   public static String in(String option, Path file) {
-    byte[] bytes = bytes(file);
-    var lines =
-        UserText.decode(bytes, file.toString())
-            .lines()
-            .map(String::trim)
-            .filter(line -> !line.isEmpty())
-            .toList();
+    var lines = lines(file).stream().map(String::trim).filter(line -> !line.isEmpty()).toList();
     checkArgument(!lines.isEmpty(), "expected a file that is not empty, got: %s", file);
-    if (new String(bytes, UTF_8).startsWith("\uFEFF")) {
-      warnOfMark(option);
-    }
     if (lines.size() > 1) {
       LOG.warn("option {}: {} has {} lines; only the first is used", option, file, lines.size());
     }
@@ -58,24 +45,13 @@ public final class Secrets {
 
   /** All lines of a file. Throws {@link IllegalArgumentException} if it is unreadable. */
   public static List<String> lines(Path file) {
-    return UserText.decode(bytes(file), file.toString()).lines().toList();
-  }
-
-  private static byte[] bytes(Path file) {
     String refusal = "expected a file that can be read, got: " + file;
     checkArgument(!Files.isDirectory(file), "%s (a folder)", refusal);
     try {
-      return UserText.bytes(file, FILE_BYTES_MAX);
+      return UserText.read(file, FILE_BYTES_MAX).lines().toList();
     } catch (IOException e) {
       throw new IllegalArgumentException(refusal + " (" + e.getClass().getSimpleName() + ")", e);
     }
-  }
-
-  private static void warnOfMark(String option) {
-    LOG.warn(
-        "option {}: ignoring a byte order mark. Older versions read it as part of the secret: if"
-            + " they refuse this one, see the upgrade guide",
-        option);
   }
 
   private static String checked(String option, String secret) {

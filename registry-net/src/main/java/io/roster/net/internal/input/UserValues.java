@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 public final class UserValues {
 
   /** White space, and the invisible characters that come with copied text. */
-  static final CharMatcher BLANK = CharMatcher.whitespace().or(CharMatcher.anyOf("\uFEFF\u200B"));
+  private static final CharMatcher BLANK =
+      CharMatcher.whitespace().or(CharMatcher.anyOf("\uFEFF\u200B"));
 
   private static final Logger LOG = Loggers.of(UserValues.class);
   private static final CharMatcher AROUND_ITEM = BLANK.or(CharMatcher.anyOf("\"'‘’“”"));
   private static final Pattern QUOTED = Pattern.compile("(?s)\".*\"|'.*'|‘.*’|“.*”");
   private static final Pattern IPV6 = Pattern.compile("\\[\\p{XDigit}*(:\\p{XDigit}*){2,}]");
-  private static final Pattern HOME = Pattern.compile("(~|\\$HOME|\\$\\{HOME})(?=$|[/\\\\])");
 
   private UserValues() {}
 
@@ -46,6 +46,11 @@ public final class UserValues {
     return QUOTED.matcher(text).matches()
         ? BLANK.trimFrom(text.substring(1, text.length() - 1))
         : text;
+  }
+
+  /** Removes leading byte order marks. {@code $(cat FILE)} copies a mark into a variable. */
+  public static String withoutMark(String text) {
+    return CharMatcher.is('\uFEFF').trimLeadingFrom(text);
   }
 
   public static boolean isTrue(String value) {
@@ -79,13 +84,12 @@ public final class UserValues {
   }
 
   /**
-   * A path, in which a leading {@code ~} or {@code $HOME} is the home directory. A file that has
-   * exactly the given name takes precedence, because it may hold a node's data.
+   * A path, in which a leading {@code ~} is the home directory. A file that has exactly the given
+   * name takes precedence, because it may hold a node's data.
    */
   public static Path path(String value) {
     String text = text(value);
-    var home = HOME.matcher(text);
-    String meant = home.lookingAt() ? home() + text.substring(home.end()) : text;
+    String meant = text.matches("(?s)~([/\\\\].*)?") ? home() + text.substring(1) : text;
     try {
       Path exact = Path.of(value);
       if (Files.exists(exact)) {
@@ -95,7 +99,9 @@ public final class UserValues {
         return exact;
       }
       if (meant.matches("(?s)(~\\w+/|\\$\\{?\\w|%\\w+%).*")) {
-        throw refusal("a path without a variable or ~USER, which only a shell expands", value);
+        throw refusal(
+            "a path without a variable or ~USER, which only a shell expands (~ is the home directory)",
+            value);
       }
       return Path.of(meant);
     } catch (InvalidPathException e) {

@@ -25,7 +25,6 @@ class QuantitiesTest {
         "1min30sec",
         "1 minute 30 seconds",
         "1.5m",
-        "1,5 min",
         "0.025h",
         "PT90S",
         "PT1M30S",
@@ -33,7 +32,6 @@ class QuantitiesTest {
         "90000ms",
         "90000",
         "'90s'",
-        "90\u00A0s",
         " 90s\r"
       })
   void a_duration_has_many_spellings(String text) {
@@ -47,7 +45,8 @@ class QuantitiesTest {
           """
           5M      | can mean months
           P1M     | without weeks, months or years
-          1,500s  | ambiguous
+          1,500s  | a duration such as
+          1,5s    | a duration such as
           1m30    | a duration such as
           1:30    | a duration such as
           1y      | a duration such as
@@ -69,19 +68,7 @@ class QuantitiesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "1000000",
-        "+1000000",
-        "1_000_000",
-        "1,000,000",
-        "1.000.000",
-        "1 000 000",
-        "1'000'000",
-        "1000000.0",
-        "1e6",
-        "1E+06",
-        "\"1000000\" "
-      })
+      strings = {"1000000", "+1000000", "1_000_000", "1000000.0", "1e6", "1E+06", "\"1000000\" "})
   void a_whole_number_has_many_spellings(String text) {
     assertThat(Quantities.wholeInt(text)).isEqualTo(1_000_000);
   }
@@ -94,8 +81,10 @@ class QuantitiesTest {
           0.5         | got: 0.5
           1,5         | got: 1,5
           100k        | got: 100k
-          100.000     | ambiguous; write 100000
-          100,000     | ambiguous; write 100000
+          100.000     | ambiguous
+          1_0.000     | ambiguous
+          100,000     | only _ may separate digits
+          1.000.000   | only _ may separate digits
           4294967297  | out of range
           1e99        | out of range
           """)
@@ -120,12 +109,20 @@ class QuantitiesTest {
           16 mib      | 16777216
           16Mi        | 16777216
           16M         | 16777216
-          16,777,216  | 16777216
+          16_777_216  | 16777216
           16MB        | 16000000
           16 mb       | 16000000
-          0,5GiB      | 536870912
+          0.5GiB      | 536870912
           """)
   void a_size_has_the_units_of_hocon_in_any_case(String text, long bytes) {
     assertThat(Quantities.bytes(text)).isEqualTo(bytes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0,5GiB", "16,777,216", "100.000", "0.5", "16XB", ""})
+  void an_unclear_size_is_refused(String text) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Quantities.bytes(text))
+        .withMessageContaining(text);
   }
 }

@@ -1,6 +1,6 @@
 package io.roster.net.internal.input;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -8,33 +8,37 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UserTextTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void reads_unicode_with_and_without_a_byte_order_mark(String encoding) {
-    var charset = Charset.forName(encoding);
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void reads_unicode_with_a_byte_order_mark(Charset charset) {
     for (String text : new String[] {"zoë\r\n漢字\n", "a", ""}) {
-      assertThat(UserText.decode(text.getBytes(charset), "input")).isEqualTo(text);
+      assertThat(UserText.decode(text.getBytes(UTF_8), "input")).isEqualTo(text);
       assertThat(UserText.decode(("\uFEFF" + text).getBytes(charset), "input")).isEqualTo(text);
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\n", "\r\n", "\r"})
-  void names_the_line_that_has_another_encoding(String end) {
-    byte[] bytes = String.join(end, "one", "", "ëlse", "four").getBytes(ISO_8859_1);
-
+  @CsvSource({
+    "7a6feb, Latin-1",
+    "7a6fc3, Latin-1",
+    "fffe7a006f, binary data",
+    "fffe00d87a00, binary data",
+    "7a006f00, unmarked UTF-16",
+    "fffe00007a000000, UTF-32"
+  })
+  void refuses_other_bytes_with_the_source_and_the_cause(String hex, String cause) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> UserText.decode(bytes, "input"))
-        .withMessageContainingAll("UTF-8", "in input", "Latin-1", "in line 3")
-        .withMessageNotContaining("lse");
-    assertThat(UserText.decodeLeniently(bytes)).contains("\uFFFDlse");
+        .isThrownBy(() -> UserText.decode(HexFormat.of().parseHex(hex), "input"))
+        .withMessageContainingAll("expected UTF-8", "in input", cause);
   }
 
   @Test

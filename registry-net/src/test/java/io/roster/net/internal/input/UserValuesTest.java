@@ -45,16 +45,15 @@ class UserValuesTest {
     assertThat(UserValues.words(list)).containsExactly("[::1]:1", "b:2");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"~/", "$HOME/", "${HOME}/"})
-  void a_path_can_begin_in_the_home_directory(String home) {
+  @Test
+  void a_path_can_begin_in_the_home_directory() {
     String expected = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
 
-    assertThat(UserValues.path(home + "roster")).isEqualTo(Path.of(expected, "roster"));
+    assertThat(UserValues.path("~/roster")).isEqualTo(Path.of(expected, "roster"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"~bob/roster", "$DATA/roster", "${DATA}/roster", "%APPDATA%/roster"})
+  @ValueSource(strings = {"~bob/roster", "$HOME/roster", "${HOME}/roster", "%APPDATA%/roster"})
   void a_path_that_only_a_shell_expands_is_refused(String path) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> UserValues.path(path))

@@ -9,7 +9,9 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.DiskTask;
+import io.roster.net.internal.input.UserBytes;
 import io.roster.net.internal.input.UserText;
+import io.roster.net.internal.input.UserValues;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.http.internal.HttpToken.Verb;
 import java.io.IOException;
@@ -74,7 +76,7 @@ public final class HttpTokens {
     String line =
         PortRequest.JSON.toJson(
             new HttpToken(name, verbs, prefixes, messages, HttpToken.hash(token)));
-    byte[] bytes = Files.exists(file) ? UserText.bytes(file, BYTES_MAX) : new byte[0];
+    byte[] bytes = Files.exists(file) ? UserBytes.read(file, BYTES_MAX) : new byte[0];
     checkArgument(
         !Bytes.contains(bytes, (byte) 0), "expected UTF-8 in %s, got: another encoding", file);
     String text = UserText.decode(bytes, file.toString());
@@ -124,11 +126,10 @@ public final class HttpTokens {
       String current = found.fileKey() + " " + found.lastModifiedTime() + " " + found.size();
       // A pipe can be read only once.
       if (found.isRegularFile() && !current.equals(version)) {
-        byte[] bytes = UserText.bytes(file, BYTES_MAX);
+        byte[] bytes = UserBytes.read(file, BYTES_MAX);
         version = current;
         // A typo in another line must not keep a deleted token valid.
-        String rest =
-            Ascii.toLowerCase(UserText.decodeLeniently(bytes)).replaceAll("(?m)^\\h*(#|//).*", "");
+        String rest = Ascii.toLowerCase(UserBytes.ascii(bytes)).replaceAll("(?m)^\\h*(#|//).*", "");
         byHash = Map.copyOf(Maps.filterKeys(byHash, rest::contains));
         byHash = parse(UserText.decode(bytes, file.toString()), file);
         problem = "";
@@ -152,7 +153,7 @@ public final class HttpTokens {
   static Map<String, HttpToken> parse(String text, Path file) {
     var json = new JsonMessages(Map.of(), MessageTypes.standard());
     var tokens = new HashMap<String, HttpToken>();
-    List<String> lines = text.lines().map(line -> UserText.withoutMark(line).strip()).toList();
+    List<String> lines = text.lines().map(line -> UserValues.withoutMark(line).strip()).toList();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       if (line.isEmpty() || line.startsWith("#") || line.startsWith("//")) {

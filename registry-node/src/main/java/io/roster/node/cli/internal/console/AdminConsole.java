@@ -5,7 +5,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.Secrets;
-import io.roster.net.internal.input.UserText;
 import io.roster.net.internal.input.UserValues;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.TokenFile;
@@ -87,7 +86,7 @@ public final class AdminConsole {
     Path file = tokenFile;
     if (file == null) {
       return Optional.ofNullable(System.getenv("ROSTER_ADMIN_TOKEN"))
-          .map(token -> UserText.withoutMark(token).trim())
+          .map(token -> UserValues.withoutMark(token).trim())
           .filter(token -> !token.isEmpty())
           .or(() -> node.resolved().flatMap(TokenFile::find))
           .orElse("");
