@@ -13,7 +13,6 @@ import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.admin.internal.CallTimeout;
 import io.roster.node.admin.internal.health.HazelcastChecks;
 import io.roster.node.admin.internal.health.LiveView;
-import io.roster.node.admin.internal.health.SchemaUpgrade;
 import io.roster.node.admin.internal.health.StoredWorkChecks;
 import io.roster.node.admin.internal.health.VersionUpgrade;
 import io.roster.node.admin.internal.list.ListPager;
@@ -27,8 +26,6 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
-import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.http.internal.GlobalRef;
 import io.roster.node.http.internal.HttpFailure;
 import io.roster.node.http.internal.JsonCall;
@@ -127,12 +124,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
         .standIn()
         .status()
         .ifPresent(it -> checks.add(new NodeView.Check("upgrade", it.isServing(), it.detail())));
-    oldDatabase().ifPresent(_ -> checks.add(SchemaUpgrade.REMINDER));
     return checks;
-  }
-
-  private Optional<Database> oldDatabase() {
-    return admin.database().filter(Database::awaitsUpgrade);
   }
 
   private static List<String> gone(Request request) {
@@ -142,14 +134,6 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
   private Object finishUpgrade(Request request) throws InterruptedException, ExecutionException {
     var done = new LinkedHashMap<String, Object>();
     try {
-      Optional<Database> database = admin.database();
-      if (oldDatabase().isPresent()) {
-        new SchemaUpgrade(database.orElseThrow(), parts.membership().members()).finish();
-        done.put("migrated", true);
-      } else if (database.isPresent() && database.get().hasOldView()) {
-        database.get().finishUpgrade();
-        done.put("viewReplaced", true);
-      }
       var log = new VersionUpgrade(parts);
       if (log.isPending()) {
         done.put("version", log.finish(gone(request)));
@@ -161,7 +145,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
       }
       done.put("finishing", true);
       return done;
-    } catch (IllegalStateException | StoreException e) {
+    } catch (IllegalStateException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
     }
   }

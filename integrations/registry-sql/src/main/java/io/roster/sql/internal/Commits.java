@@ -24,13 +24,11 @@ final class Commits {
 
   private final Backend backend;
   private final WriteMarks marks;
-  private final int schema;
   private final List<Change.Result> results = new ArrayList<>();
 
-  Commits(Backend backend, WriteMarks marks, int schema) {
+  Commits(Backend backend, WriteMarks marks) {
     this.backend = backend;
     this.marks = marks;
-    this.schema = schema;
   }
 
   /** Consecutive parts of up to 4 MiB. A larger item is a part of its own. */
@@ -76,7 +74,7 @@ final class Commits {
       return;
     }
     try {
-      results.addAll(marks.commit(part, schema));
+      results.addAll(marks.commit(part));
     } catch (StoreException e) {
       if (!(e.getCause() instanceof SQLException cause && backend.isRefusal(cause))) {
         throw e;

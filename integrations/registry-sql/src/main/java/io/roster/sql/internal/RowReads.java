@@ -16,12 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Reads rows with their patches, in at most three requests for a batch.
- *
- * @param schema the version that the node has seen last
- */
-record RowReads(Backend.Session session, ClusterKey cluster, int schema) {
+/** Reads rows with their patches, in at most three requests for a batch. */
+record RowReads(Backend.Session session, ClusterKey cluster) {
   /** The lowest limit, which reads only the sizes. */
   static final int MARK_BYTES = 4;
 
@@ -55,9 +51,7 @@ record RowReads(Backend.Session session, ClusterKey cluster, int schema) {
             .filter(i -> RowPatches.isMark(found.get(i).row.state()))
             .boxed()
             .toList();
-    // Another node may have finished the upgrade a moment ago.
-    if (!marked.isEmpty()
-        && (schema >= RowPatches.SCHEMA || session.schema() >= RowPatches.SCHEMA)) {
+    if (!marked.isEmpty()) {
       addSizes(found, keys, marked);
       addPatches(found, keys, marked.stream().filter(i -> found.get(i).bytes <= bytesMax).toList());
     }

@@ -28,8 +28,6 @@ import io.roster.sql.internal.backend.Backend.Session;
 import io.roster.sql.internal.backend.ClusterKey;
 import io.roster.sql.internal.backend.Columns;
 import io.roster.sql.internal.backend.Failures;
-import io.roster.sql.internal.backend.RowPatches;
-import io.roster.sql.internal.backend.Schemas;
 import io.roster.sql.internal.backend.SqlRequest;
 import io.roster.sql.internal.postgres.PostgresHeartbeat;
 import java.security.SecureRandom;
@@ -59,7 +57,6 @@ final class SqlDatabase implements Database {
   private final int shardsPerType;
   private final WriteMarks marks;
   private final NodeTable nodes;
-  private volatile int schema;
 
   private SqlDatabase(Backend backend, ClusterKey cluster, int shardsPerType) {
     this.backend = backend;
@@ -85,7 +82,6 @@ final class SqlDatabase implements Database {
               () -> {
                 SqlDatabase found = backend.call(WRITE, join).getFirst();
                 found.marks.begin();
-                found.readSchema();
                 return found;
               });
     } catch (InterruptedException _) {
@@ -119,32 +115,12 @@ final class SqlDatabase implements Database {
   @Override
   public void verify() throws StoreException {
     marks.verify();
-    readSchema();
-  }
-
-  private synchronized void readSchema() throws StoreException {
-    schema = backend.call(WRITE, Session::schema);
-  }
-
-  @Override
-  public boolean awaitsUpgrade() {
-    return schema < Schemas.VERSION;
-  }
-
-  @Override
-  public boolean hasOldView() throws StoreException {
-    return backend.call(Backend.Access.READ, Session::hasOldView);
-  }
-
-  @Override
-  public void finishUpgrade() throws StoreException {
     backend.call(
         WRITE,
         session -> {
-          session.finishUpgrade();
+          session.checkSchema();
           return true;
         });
-    readSchema();
   }
 
   @Override
@@ -324,7 +300,7 @@ final class SqlDatabase implements Database {
   }
 
   private List<Found> find(Session session, List<Load> loads, int bytesMax) throws SQLException {
-    return new RowReads(session, cluster, schema).find(loads, bytesMax);
+    return new RowReads(session, cluster).find(loads, bytesMax);
   }
 
   private Row withKept(Session session, Load load, Found found) throws SQLException {
@@ -342,18 +318,9 @@ final class SqlDatabase implements Database {
   }
 
   @Override
-  public int bytesOf(Change change) {
-    return schema >= RowPatches.SCHEMA ? change.bytes() : change.state().size();
-  }
-
-  @Override
   public List<Change.Result> commit(List<Change> changes) throws StoreException {
     if (changes.stream().anyMatch(change -> change.kind() != Change.Kind.CONFIRM)) {
-      return new Commits(backend, marks, schema)
-          .apply(
-              schema >= RowPatches.SCHEMA
-                  ? changes
-                  : changes.stream().map(it -> it.with(Optional.empty())).toList());
+      return new Commits(backend, marks).apply(changes);
     }
     // A read needs no lock and no log record.
     Stream<ShardId> shards = changes.stream().map(it -> it.ownership().shard());

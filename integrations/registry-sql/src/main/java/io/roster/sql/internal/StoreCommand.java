@@ -67,8 +67,8 @@ public final class StoreCommand implements RosterCommand {
 
     @Option(
         names = "--finish-upgrade",
-        description =
-            "Also does what 'roster finish-upgrade' does to existing tables: it locks out the nodes of earlier versions.")
+        description = "Has no effect: the SQL always gives the tables the newest schema.")
+    @SuppressWarnings("UnusedVariable") // scripts that follow the docs of release 7 pass it
     private boolean finishesUpgrade;
 
     @Override
@@ -81,16 +81,8 @@ public final class StoreCommand implements RosterCommand {
       String sql =
           switch (chosen) {
             case "postgresql", "postgres" ->
-                Schemas.postgres(grantee(store), finishesUpgrade)
-                    + "\n"
-                    + PostgresSetup.grants(grantee(store));
-            case "sqlite" -> {
-              if (finishesUpgrade) {
-                throw CommandFailure.usage(
-                    "expected postgresql with --finish-upgrade, got: sqlite; run 'roster finish-upgrade'");
-              }
-              yield Schemas.sqliteAfter(0, Schemas.VERSION);
-            }
+                Schemas.postgres(grantee(store)) + "\n" + PostgresSetup.grants(grantee(store));
+            case "sqlite" -> Schemas.sqliteAfter(0);
             default ->
                 throw CommandFailure.usage(
                     "expected the dialect postgresql or sqlite, got: " + StoreUrl.hideIn(chosen));

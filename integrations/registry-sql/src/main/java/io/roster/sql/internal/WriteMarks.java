@@ -46,9 +46,10 @@ final class WriteMarks {
   private static final class MissingMark extends SQLException {
     MissingMark(MarkRequest.Mark mark) {
       super(
-          mark.acknowledged() == 0
-              ? "it has failed over since this node started, or is being restored"
-              : "it has gone back to an earlier state, or is being restored",
+          (mark.acknowledged() == 0
+                  ? "it has failed over since this node started"
+                  : "it has gone back to an earlier state")
+              + ", or is being restored; a backup with an older schema needs the start of a node",
           "55000");
     }
   }
@@ -132,7 +133,7 @@ final class WriteMarks {
   }
 
   /** Like {@link #write(Work)}, in one round trip. */
-  List<Change.Result> commit(List<Change> changes, int schema) throws StoreException {
+  List<Change.Result> commit(List<Change> changes) throws StoreException {
     Writer own = writer;
     return write(
         own,
@@ -141,7 +142,7 @@ final class WriteMarks {
             check(session, markOf(own));
           }
           return session
-              .commit(markOf(own), changes, schema)
+              .commit(markOf(own), changes)
               .orElseThrow(() -> new MissingMark(markOf(own)));
         });
   }

@@ -2,8 +2,6 @@
 PERFORM set_config('lock_timeout', '10s', true);
 PERFORM pg_advisory_xact_lock(x'726f73746572'::int8);
 CREATE TABLE IF NOT EXISTS roster_schema (version int4 PRIMARY KEY);
--- Version 3 locks earlier nodes out, so existing tables get it only at the end of an upgrade.
-_target := CASE WHEN {finish} OR NOT EXISTS (SELECT FROM roster_schema) THEN 3 ELSE 2 END;
 IF NOT EXISTS (SELECT FROM roster_schema WHERE version >= 1) THEN
 
 -- A node is written as name#incarnation. The side lists the nodes that may open shards, separated by commas.
@@ -101,7 +99,7 @@ CREATE TABLE IF NOT EXISTS roster_labels (
 
 END IF;
 
-IF NOT EXISTS (SELECT FROM roster_schema WHERE version >= _target) THEN
+IF NOT EXISTS (SELECT FROM roster_schema WHERE version >= 3) THEN
 
 -- The oldest version whose nodes can use the tables; null for the row's own. A node states its version in the setting
 -- roster.schema. Running nodes read this table, so the wait for its lock is short.
@@ -445,7 +443,7 @@ LANGUAGE sql {settings} AS $$
   SELECT host, port FROM roster_nodes WHERE cluster = $1 ORDER BY seen DESC LIMIT 16
 $$;
 
-INSERT INTO roster_schema VALUES (2, 2), (_target, _target) ON CONFLICT DO NOTHING;
+INSERT INTO roster_schema SELECT v, v FROM generate_series(2, 3) v WHERE v NOT IN (SELECT version FROM roster_schema);
 END IF;
 
 -- Replacing the view keeps its grants and the views that use it, but not its options. No node waits for its lock.

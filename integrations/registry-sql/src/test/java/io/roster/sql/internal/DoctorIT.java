@@ -199,20 +199,19 @@ class DoctorIT {
 
   @Test
   @Requires(Requirement.POSTGRES)
-  void finishing_the_upgrade_replaces_a_view_that_casts_the_rows_of_other_types() throws Exception {
-    try (var server = LocalPostgres.start();
-        var node = start(server.url(), customer)) {
+  void a_starting_node_replaces_a_view_that_casts_the_rows_of_other_types() throws Exception {
+    try (var server = LocalPostgres.start()) {
+      start(server.url(), customer).close();
       // A hash join filters all rows of its input first.
       String url = server.url() + "&options=-c%20enable_nestloop=off";
       execute(url, ROWS + "; CREATE USER reports; GRANT SELECT ON roster_states TO reports");
       assertThat(number(url, REPORT)).isEqualTo(20);
       execute(url, OLD_VIEW + "; CREATE VIEW dependent AS TABLE roster_states");
       assertThatThrownBy(() -> number(url, REPORT)).hasMessageContaining("\"true\"");
-      awaitDoctor(node, "'roster finish-upgrade' to replace the view");
 
-      assertThat(roster(node, "finish-upgrade")).contains("is replaced");
+      start(server.url(), customer).close();
+
       assertThat(number(url, REPORT)).isEqualTo(20);
-      assertThat(roster(node, "doctor")).doesNotContain("finish-upgrade");
       execute(url, OLD_VIEW);
       execute(url, printedSql("postgresql", "--finish-upgrade", "--store-user", "reports"));
 

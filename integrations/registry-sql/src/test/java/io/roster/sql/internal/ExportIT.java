@@ -23,7 +23,6 @@ import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
-import io.roster.sql.internal.backend.Schemas;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
@@ -234,9 +233,8 @@ class ExportIT {
 
   @Test
   @Requires(Requirement.POSTGRES)
-  void a_view_is_filled_after_the_upgrade_and_moves_with_an_export() throws Exception {
+  void a_new_view_is_filled_and_moves_with_an_export() throws Exception {
     String url = sqlite("a").storeUrl().orElseThrow();
-    SqlStoreContract.execute(url, Schemas.sqliteAfter(0, 2));
     RosterNode plain = start(sqlite("a"));
     inParallel(
         IntStream.range(0, 70).mapToObj(n -> () -> append(plain, "é &+" + n, "x").orElseThrow()));
@@ -256,9 +254,7 @@ class ExportIT {
     RosterNode node = start(sqlite("a"));
     String text = "\0'\"\\u0000" + (char) 0x2028;
     var _ = append(node, "new", text).orElseThrow();
-    assertThat(roster(node, "workers", "fill-view", "notes").err()).contains("finish-upgrade");
     assertThat(roster(node, "workers", "fill-view", "diary").err()).contains("no type with ids");
-    assertThat(roster(node, "finish-upgrade").err()).isEmpty();
     Outcome filled = roster(node, "workers", "fill-view", "notes");
 
     assertThat(filled.out()).contains("filled: 71, without a view: 0, failed: 1");

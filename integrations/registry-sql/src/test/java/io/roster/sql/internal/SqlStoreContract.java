@@ -25,6 +25,7 @@ import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.Databases;
 import io.roster.sql.internal.backend.Schemas;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.sql.Connection;
@@ -117,8 +118,12 @@ public abstract class SqlStoreContract extends StoreContract {
   void a_database_that_is_marked_as_schema_1_and_has_the_later_layout_opens() throws Exception {
     String url = databaseOfSchema1();
     NodeOptions options = options().withStore(url);
-    Databases.open(options).orElseThrow().close();
-    execute(url, "DELETE FROM roster_schema WHERE version = 2");
+    if (url.startsWith("jdbc:sqlite")) {
+      execute(url, resource("sqlite-2.sql"));
+    } else {
+      Databases.open(options).orElseThrow().close();
+    }
+    execute(url, "DELETE FROM roster_schema WHERE version > 1");
 
     store = closeLater(Databases.open(options).orElseThrow());
 
@@ -147,35 +152,27 @@ public abstract class SqlStoreContract extends StoreContract {
   private String databaseOfSchema1() throws Exception {
     String url = emptyDatabase();
     String dump = "schema-1-" + Splitter.on(':').splitToList(url).get(1) + ".sql";
-    execute(url, Resources.toString(Resources.getResource(SqlStoreContract.class, dump), UTF_8));
+    execute(url, resource(dump));
     return url;
   }
 
+  private static String resource(String name) throws IOException {
+    return Resources.toString(Resources.getResource(SqlStoreContract.class, name), UTF_8);
+  }
+
   @Test
-  void an_existing_database_gets_patches_once_any_node_has_finished_the_upgrade() throws Exception {
-    assertThat(store.awaitsUpgrade()).isFalse();
+  void a_row_from_before_the_migration_gets_patches() throws Exception {
     String url = databaseOfSchema1();
-    NodeOptions options = options().withCluster("shop").withStore(url);
-    store = closeLater(Databases.open(options).orElseThrow());
+    store = closeLater(Databases.open(options().withCluster("shop").withStore(url)).orElseThrow());
     ownership = Iterables.getOnlyElement(store.headers());
-    assertThat(commit(patch("z", 0, version(0), version(1)))).containsExactly(COMMITTED);
-    assertThat(commit(patch("z", 1, version(1), version(2)))).containsExactly(COMMITTED);
-    assertThat(number(url, "SELECT length(state) FROM roster_workers WHERE name = 'z'"))
-        .isEqualTo(version(2).size());
-    assertThat(number(url, Schemas.READ_VERSION)).isEqualTo(2);
 
-    Database other = closeLater(Databases.open(options).orElseThrow());
-    other.finishUpgrade();
-    other.finishUpgrade();
-
-    assertThat(other.commit(List.of(patch("z", 2, version(2), version(3)))))
+    assertThat(commit(patch("y", 2, ByteString.copyFromUtf8("two"), version(1))))
         .containsExactly(COMMITTED);
-    assertThat(patches(url, "z")).isEqualTo(2);
-    assertThat(load("z").state()).contains(version(3));
-    assertThat(load("y")).isEqualTo(row(2, "two"));
-    assertThat(store.awaitsUpgrade()).isTrue();
-    store.verify();
-    assertThat(store.awaitsUpgrade()).isFalse();
+    assertThat(commit(patch("y", 3, version(1), version(2)))).containsExactly(COMMITTED);
+
+    assertThat(number(url, Schemas.READ_VERSION)).isEqualTo(Schemas.VERSION);
+    assertThat(patches(url, "y")).isGreaterThan(1);
+    assertThat(load("y").state()).contains(version(2));
   }
 
   @Test

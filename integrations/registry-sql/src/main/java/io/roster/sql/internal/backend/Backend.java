@@ -1,7 +1,6 @@
 package io.roster.sql.internal.backend;
 
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -60,26 +59,16 @@ public interface Backend extends AutoCloseable {
     /**
      * Applies all changes and advances the mark. Does nothing if it throws a {@linkplain
      * Backend#isRefusal refusal}, or if the mark is missing, and then returns empty.
-     *
-     * @param schema the version that the node has seen last
      */
-    Optional<Marked<List<Change.Result>>> commit(
-        MarkRequest.Mark mark, List<Change> changes, int schema) throws SQLException;
+    Optional<Marked<List<Change.Result>>> commit(MarkRequest.Mark mark, List<Change> changes)
+        throws SQLException;
 
     /** Creates the workers that do not exist, all or none. Returns their indexes. */
     List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)
         throws SQLException;
 
-    /** See {@link Schemas#requireUsable}. */
-    int schema() throws SQLException;
-
-    /** See {@link Database#hasOldView}. */
-    default boolean hasOldView() throws SQLException {
-      return false;
-    }
-
-    /** Gives the tables {@link Schemas#VERSION} and its latest view, unless they have them. */
-    void finishUpgrade() throws SQLException;
+    /** Throws if a newer Roster has locked this one out of the tables. */
+    void checkSchema() throws SQLException;
 
     /** Those of the shards for whose locks a request would probably wait in vain. */
     default Set<ShardId> stuck(long cluster, List<ShardId> shards) throws SQLException {

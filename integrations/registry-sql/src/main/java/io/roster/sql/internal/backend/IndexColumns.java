@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record IndexColumns(long dueMillis, List<String> labels, @Nullable String view) {
 
-  /** The first version of the schema that has the view. */
-  public static final int VIEW_SCHEMA = 3;
-
   public static IndexColumns of(Change change) {
     IndexColumns all = of(change.state(), change.ownership().shard().isDeclared());
     boolean keepsView =

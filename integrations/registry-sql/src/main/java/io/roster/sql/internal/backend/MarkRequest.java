@@ -94,11 +94,6 @@ public enum MarkRequest {
           {advance} FROM done, given g WHERE {present} RETURNING problems, ids
           """);
 
-  /** Does nothing if a restore has brought back a function that knows no patches. */
-  public static final String POSTGRES_COMMIT_PATCHES =
-      POSTGRES_COMMIT.replace(
-          "WHERE EXISTS", "WHERE EXISTS (SELECT FROM roster_schema WHERE version = 3) AND EXISTS");
-
   private final String postgres;
   private final ImmutableList<String> sqlite;
 
@@ -108,8 +103,9 @@ public enum MarkRequest {
   }
 
   /**
-   * The tables are complete once they have primary keys, which pg_restore adds after the rows. The
-   * parameters are inlined, which keeps the search for a mark on its key.
+   * The tables are complete once they have primary keys, which pg_restore adds after the rows, and
+   * the current schema, which a backup may lack. The parameters are inlined, which keeps the search
+   * for a mark on its key.
    */
   public static String expand(String postgres) {
     return "WITH given AS NOT MATERIALIZED (SELECT ?::int8 AS id, ?::text AS writer, ?::int8 AS acknowledged, ?::int8 AS now, ?::int8 AS fenced) "
@@ -124,10 +120,12 @@ public enum MarkRequest {
             .replace(
                 "{complete}",
                 """
-                (SELECT count(*) = 5 + num_nonnulls(to_regclass('roster_patches')) FROM pg_index
+                (SELECT count(*) = 6 FROM pg_index
                 WHERE indisprimary AND indrelid IN (to_regclass('roster_patches'), 'roster_shards'::regclass,
                   'roster_workers'::regclass, 'roster_labels'::regclass, 'roster_counts'::regclass, 'roster_kept'::regclass))
-                """);
+                AND EXISTS (SELECT FROM roster_schema WHERE version >= %s)
+                """
+                    .formatted(Schemas.VERSION));
   }
 
   public String postgresStatement() {

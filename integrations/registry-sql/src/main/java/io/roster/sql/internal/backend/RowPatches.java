@@ -23,9 +23,6 @@ import java.util.Optional;
  */
 public final class RowPatches {
 
-  /** The first version of the schema that has the table. */
-  public static final int SCHEMA = 3;
-
   /** A result of {@link SqlRequest#PATCHED_ROW}. */
   public record Piece(int request, long version, Optional<ByteString> bytes) {
     public static Piece read(ResultSet row) throws SQLException {

@@ -15,9 +15,6 @@ public final class Schemas {
   /** A change to a table or function needs a new version, and a step to it in each dialect. */
   public static final int VERSION = 3;
 
-  /** A node upgrades existing tables only so far by itself, because earlier nodes may use them. */
-  public static final int VERSION_AT_START = 2;
-
   public static final String READ_VERSION = "SELECT coalesce(max(version), 0) FROM roster_schema";
 
   /** The versions, each with the oldest one whose nodes can use it. */
@@ -53,20 +50,19 @@ public final class Schemas {
   private Schemas() {}
 
   /** {@code user} is that of the nodes, or empty if a node runs the script. */
-  public static String postgres(String user, boolean finishesUpgrade) {
+  public static String postgres(String user) {
     return besideTables(
         script("postgresql.sql")
             .replace(" {settings}", FUNCTION_SETTINGS)
             .replace("{admit}", ADMIT)
-            .replace("{old view}", POSTGRES_OLD_VIEW)
-            .replace("{finish}", Boolean.toString(finishesUpgrade)),
+            .replace("{old view}", POSTGRES_OLD_VIEW),
         user);
   }
 
   /** A block that runs statements of PL/pgSQL in the schema of Roster's tables. */
   public static String besideTables(String statements, String user) {
     return """
-      DO $roster$ DECLARE _user text := '%s'; _path text := current_setting('search_path'); _target int4; BEGIN
+      DO $roster$ DECLARE _user text := '%s'; _path text := current_setting('search_path'); BEGIN
       -- Use the schema that has Roster's tables, also if it is that of the nodes' user, or else the first of the search path.
       PERFORM set_config('search_path', replace(_path, '"$user"', quote_ident(_user) || ', "$user"'), true);
       PERFORM set_config('search_path',
@@ -78,8 +74,8 @@ public final class Schemas {
   }
 
   /** The steps that follow {@code version}, which is 0 for a database without tables. */
-  public static String sqliteAfter(int version, int target) {
-    return IntStream.rangeClosed(version + 1, target)
+  public static String sqliteAfter(int version) {
+    return IntStream.rangeClosed(version + 1, VERSION)
         .mapToObj(step -> script("sqlite-" + step + ".sql"))
         .collect(Collectors.joining("\n"));
   }

@@ -15,46 +15,46 @@ public enum SqlRequest {
       "INSERT INTO roster_clusters (name, id, shards) VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING",
       "SELECT id, shards FROM roster_clusters WHERE name = ?1"),
   ALL_HEADERS(
-      "SELECT name, part, type, generation, epoch, owner FROM roster_shards WHERE cluster = ?1"),
+      "SELECT name, shard, type, generation, epoch, owner FROM roster_shards WHERE cluster = ?1"),
   HEADERS(
       """
-      SELECT name, part, type, generation, epoch, owner FROM roster_shards
-      WHERE cluster = ?1 AND name = ?2 AND part = ?3
+      SELECT name, shard, type, generation, epoch, owner FROM roster_shards
+      WHERE cluster = ?1 AND name = ?2 AND shard = ?3
       """),
   /** The headers, only to check ownerships. */
   OWNERSHIPS(HEADERS),
   DECLARE(
       """
-      INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
+      INSERT INTO roster_shards (cluster, name, shard, type, type_key, generation, epoch, args)
       VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) ON CONFLICT DO NOTHING
       """),
   REMOVE(
       """
       DELETE FROM roster_labels WHERE name = ?2 AND type_key = (SELECT type_key FROM roster_shards
-        WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3)
+        WHERE cluster = ?1 AND shard = -1 AND name = ?2 AND generation = ?3)
       """,
       """
       DELETE FROM roster_workers WHERE name = ?2 AND type_key = (SELECT type_key FROM roster_shards
-        WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3)
+        WHERE cluster = ?1 AND shard = -1 AND name = ?2 AND generation = ?3)
       """,
       """
       DELETE FROM roster_kept WHERE cluster = ?1 AND name = ?2 AND type_key = (SELECT type_key
-        FROM roster_shards WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3)
+        FROM roster_shards WHERE cluster = ?1 AND shard = -1 AND name = ?2 AND generation = ?3)
       """,
-      "DELETE FROM roster_shards WHERE cluster = ?1 AND part = -1 AND name = ?2 AND generation = ?3"),
+      "DELETE FROM roster_shards WHERE cluster = ?1 AND shard = -1 AND name = ?2 AND generation = ?3"),
   OPEN(
       """
-      INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, owner)
+      INSERT INTO roster_shards (cluster, name, shard, type, type_key, generation, epoch, owner)
       SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8 FROM roster_clusters
       WHERE id = ?1 AND instr(',' || side || ',', ',' || ?8 || ',') AND (?9 = 0 AND ?3 >= 0
-        OR EXISTS (SELECT 1 FROM roster_shards WHERE cluster = ?1 AND name = ?2 AND part = ?3))
+        OR EXISTS (SELECT 1 FROM roster_shards WHERE cluster = ?1 AND name = ?2 AND shard = ?3))
       ON CONFLICT DO UPDATE SET type = ?4, type_key = ?5, generation = ?6, epoch = ?7, owner = ?8
       WHERE epoch = ?9
       """),
   RELEASE(
       """
       UPDATE roster_shards SET owner = NULL
-      WHERE cluster = ?1 AND name = ?2 AND part = ?3 AND generation = ?4 AND epoch = ?5 AND owner = ?6
+      WHERE cluster = ?1 AND name = ?2 AND shard = ?3 AND generation = ?4 AND epoch = ?5 AND owner = ?6
       """),
   LOAD(
       """
@@ -63,7 +63,7 @@ public enum SqlRequest {
       FROM (SELECT version, state, args, ifnull(length(state), 0) + ifnull(length(args), 0) AS bytes
         FROM (SELECT 1)
         LEFT JOIN roster_workers w ON w.type_key = ?2 AND w.name = ?3
-        LEFT JOIN roster_shards s ON ?4 < 0 AND s.cluster = ?1 AND s.part = -1 AND s.name = ?3)
+        LEFT JOIN roster_shards s ON ?4 < 0 AND s.cluster = ?1 AND s.shard = -1 AND s.name = ?3)
       """),
   PATCH_BYTES(
       "SELECT sum(length(bytes) + 100) FROM roster_patches WHERE type_key = ?2 AND name = ?3"),
@@ -111,12 +111,12 @@ public enum SqlRequest {
   DISCARD("DELETE FROM roster_kept WHERE cluster = ?1 AND name = ?2 AND id = ?3 RETURNING id"),
   BEAT(
       """
-      REPLACE INTO roster_nodes (cluster, node, host, port, reaches, beats, seen)
+      REPLACE INTO roster_nodes (cluster, node, host, port, reaches, heartbeats, seen)
       VALUES (?1, ?2, ?3, ?4, ?5, ?6, unixepoch())
       """,
       "DELETE FROM roster_nodes WHERE cluster = ?1 AND seen < unixepoch() - 3600",
       """
-      SELECT node, host, port, reaches, beats, side_version, side
+      SELECT node, host, port, reaches, heartbeats, side_version, side
       FROM roster_nodes, roster_clusters WHERE cluster = ?1 AND id = ?1 ORDER BY serial
       """),
   CHOOSE(
@@ -155,7 +155,7 @@ public enum SqlRequest {
     return sqlite;
   }
 
-  /** A node also starts on a schema without patches, which has no functions to read them. */
+  /** The schema has no functions that read patches. */
   public Optional<String> postgresStatement() {
     return Optional.ofNullable(
         switch (this) {

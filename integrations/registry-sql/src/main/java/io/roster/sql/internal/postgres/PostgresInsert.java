@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 final class PostgresInsert {
 
   /** Returns the indexes of the workers that it has created. */
-  private static final String SQL =
+  static final String SQL =
       """
       WITH given AS MATERIALIZED (SELECT ?::int8 AS cluster, ?::int8 AS generation, ?::int8 AS step,
         nextval('roster_serials') AS serial),
@@ -37,12 +37,12 @@ final class PostgresInsert {
           WHERE w.type_key = i.type_key AND w.name = i.name AND w.state IS NOT NULL) IS NULL
         ON CONFLICT DO NOTHING RETURNING type_key, name),
       stored AS (
-        INSERT INTO roster_workers AS w (type_key, name, version, generation, state, due, labels{, derived})
-        SELECT i.type_key, i.name, g.step, g.serial, i.state, nullif(i.due, 0), i.labels{, i.derived} FROM given g, item i
+        INSERT INTO roster_workers AS w (type_key, name, version, generation, state, due, labels, derived)
+        SELECT i.type_key, i.name, g.step, g.serial, i.state, nullif(i.due, 0), i.labels, i.derived FROM given g, item i
         WHERE i.has_state AND (NOT i.is_declared OR (i.type_key, i.name) IN (TABLE declared))
         ON CONFLICT (type_key, name) DO UPDATE
         SET version = w.version + excluded.version, generation = excluded.generation, state = excluded.state,
-          due = excluded.due, labels = excluded.labels{, derived = excluded.derived}
+          due = excluded.due, labels = excluded.labels, derived = excluded.derived
         WHERE w.state IS NULL RETURNING type_key, name, labels),
       labelled AS (
         INSERT INTO roster_labels (cluster, type_key, name, label)
@@ -65,11 +65,6 @@ final class PostgresInsert {
       """;
 
   private PostgresInsert() {}
-
-  /** The parts in braces need the view. */
-  static String sql(int schema) {
-    return SQL.replaceAll("\\{(.*)}", schema >= IndexColumns.VIEW_SCHEMA ? "$1" : "");
-  }
 
   static Object[] parameters(ClusterKey cluster, List<Imported> workers, int shardsPerType) {
     var shards = workers.stream().map(it -> it.shard(shardsPerType)).distinct().sorted().toList();

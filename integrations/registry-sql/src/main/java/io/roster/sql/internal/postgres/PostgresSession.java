@@ -28,8 +28,6 @@ public record PostgresSession(
   /** The slowest transfer that succeeds: 4 MB a second. */
   private static final int BYTES_PER_MILLI = 4_000;
 
-  private static final int UPGRADE_MILLIS = 15_000;
-
   @Override
   public <T> List<T> query(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws SQLException {
@@ -67,11 +65,11 @@ public record PostgresSession(
   }
 
   @Override
-  public Optional<Marked<List<Change.Result>>> commit(
-      MarkRequest.Mark mark, List<Change> changes, int schema) throws SQLException {
+  public Optional<Marked<List<Change.Result>>> commit(MarkRequest.Mark mark, List<Change> changes)
+      throws SQLException {
     var commit = new PostgresCommit(changes);
     allow(commit.bytes());
-    boolean onlyUpdates = schema == Schemas.VERSION && commit.onlyUpdates();
+    boolean onlyUpdates = commit.onlyUpdates();
     if (onlyUpdates && changes.size() == 1) {
       Object[] update = PostgresUpdates.parameters(mark.cluster(), changes.getFirst());
       List<Long> advanced =
@@ -88,17 +86,10 @@ public record PostgresSession(
         row -> new Marked<>(commit.results((Integer[]) row.getArray(1).getArray()), row.getLong(2));
     Object[] parameters =
         ObjectArrays.concat(mark.parameters(), commit.parameters(mark.cluster()), Object.class);
+    String sql =
+        onlyUpdates && changes.size() > 1 ? PostgresUpdates.BATCH : MarkRequest.POSTGRES_COMMIT;
     // It advances the mark, so even a repeat that changes nothing waits for a synchronous standby.
-    return run(commitStatement(changes, onlyUpdates), reader, parameters).stream().findAny();
-  }
-
-  private static String commitStatement(List<Change> changes, boolean onlyUpdates) {
-    if (onlyUpdates && changes.size() > 1) {
-      return PostgresUpdates.BATCH;
-    }
-    return changes.stream().anyMatch(it -> it.patch().isPresent())
-        ? MarkRequest.POSTGRES_COMMIT_PATCHES
-        : MarkRequest.POSTGRES_COMMIT;
+    return run(sql, reader, parameters).stream().findAny();
   }
 
   @Override
@@ -106,27 +97,15 @@ public record PostgresSession(
       throws SQLException {
     allow(workers.stream().mapToLong(Imported::bytes).sum());
     Object[] parameters = PostgresInsert.parameters(cluster, workers, shardsPerType);
-    return run(
-        transactions.awaitingStandby(PostgresInsert.sql(schema())),
-        row -> row.getInt(1),
-        parameters);
+    checkSchema();
+    return run(transactions.awaitingStandby(PostgresInsert.SQL), row -> row.getInt(1), parameters);
   }
 
   @Override
-  public int schema() throws SQLException {
-    return Schemas.requireUsable(
-        Schemas.POSTGRES_VERSIONS, sql -> run(sql, row -> row.getInt(1)).getFirst());
-  }
-
-  @Override
-  public boolean hasOldView() throws SQLException {
-    return run("SELECT " + Schemas.POSTGRES_OLD_VIEW, row -> row.getBoolean(1)).getFirst();
-  }
-
-  @Override
-  public void finishUpgrade() throws SQLException {
-    watch.addMillis(UPGRADE_MILLIS);
-    PostgresSetup.upgrade(connection, true);
+  public void checkSchema() throws SQLException {
+    var _ =
+        Schemas.requireUsable(
+            Schemas.POSTGRES_VERSIONS, sql -> run(sql, row -> row.getInt(1)).getFirst());
   }
 
   @Override

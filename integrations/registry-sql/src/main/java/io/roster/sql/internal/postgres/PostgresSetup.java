@@ -10,9 +10,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a node checks and creates in PostgreSQL when it starts. */
+/** What a node checks, creates and migrates in PostgreSQL when it starts. */
 public final class PostgresSetup {
 
   private static final List<String> TABLES =
@@ -34,6 +35,14 @@ public final class PostgresSetup {
           .toList();
   private static final String ADVICE = "; 'roster store sql' prints the SQL for an administrator";
 
+  /**
+   * A lock timeout and a deadlock. Running nodes lock the tables in another order than the script.
+   */
+  private static final Set<String> LOCK_FAILURES = Set.of("55P03", "40P01");
+
+  /** Each attempt can stall the running nodes for about two seconds. */
+  private static final int MIGRATION_ATTEMPTS = 3;
+
   private static final String UNFIT =
       """
       SELECT 'expected PostgreSQL 12 or newer, got: ' || current_setting('server_version')
@@ -49,7 +58,7 @@ public final class PostgresSetup {
       SELECT p || ' on ' || t FROM unnest('{%s}'::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p
       WHERE NOT has_table_privilege(t, p)
       UNION ALL SELECT p || ' on roster_patches' FROM unnest('{SELECT,INSERT,DELETE}'::text[]) p
-      WHERE NOT has_table_privilege(to_regclass('roster_patches'), p)
+      WHERE NOT has_table_privilege('roster_patches', p)
       UNION ALL SELECT 'USAGE on roster_serials' WHERE NOT has_sequence_privilege('roster_serials', 'USAGE')
       UNION ALL SELECT 'EXECUTE on ' || f FROM unnest('{%s}'::text[]) f
       WHERE NOT has_function_privilege(f::regproc::oid, 'EXECUTE')
@@ -67,9 +76,7 @@ public final class PostgresSetup {
         END IF;
         GRANT SELECT ON roster_schema TO %1$s;
         GRANT SELECT, INSERT, UPDATE, DELETE ON %2$s TO %1$s;
-        IF to_regclass('roster_patches') IS NOT NULL THEN
-          GRANT SELECT, INSERT, DELETE ON roster_patches TO %1$s;
-        END IF;
+        GRANT SELECT, INSERT, DELETE ON roster_patches TO %1$s;
         IF to_regclass('roster_states') IS NOT NULL THEN
           GRANT SELECT ON roster_states TO %1$s;
         END IF;
@@ -91,8 +98,9 @@ public final class PostgresSetup {
       if (!unfit.isEmpty()) {
         throw new SQLException(unfit.getFirst());
       }
-      if (version(connection) < Schemas.VERSION_AT_START) {
-        upgrade(connection, false);
+      int version = version(connection);
+      if (version < Schemas.VERSION || (version == Schemas.VERSION && hasOldView(connection))) {
+        migrate(connection, version);
       }
       var _ =
           Schemas.requireUsable(
@@ -126,16 +134,31 @@ public final class PostgresSetup {
         : Integer.parseInt(texts(connection, Schemas.READ_VERSION).getFirst());
   }
 
-  static void upgrade(Connection connection, boolean finishes) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setEscapeProcessing(false);
-      statement.execute(PostgresTransactions.BEGIN + Schemas.postgres("", finishes) + "COMMIT");
-    } catch (SQLException e) {
-      PostgresTransactions.rollBack(connection);
-      throw new SQLException(
-          "cannot create Roster's tables: "
-              + Failures.describe(e)
-              + (finishes ? ADVICE.replace("store sql", "store sql --finish-upgrade") : ADVICE));
+  private static boolean hasOldView(Connection connection) throws SQLException {
+    return !texts(connection, "SELECT 'old' WHERE " + Schemas.POSTGRES_OLD_VIEW).isEmpty();
+  }
+
+  /** One transaction, in which nodes that start at the same time take turns. */
+  private static void migrate(Connection connection, int version) throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      try (Statement statement = connection.createStatement()) {
+        statement.setEscapeProcessing(false);
+        statement.execute(PostgresTransactions.BEGIN + Schemas.postgres("") + "COMMIT");
+        return;
+      } catch (SQLException e) {
+        PostgresTransactions.rollBack(connection);
+        boolean isLocked = LOCK_FAILURES.contains(String.valueOf(e.getSQLState()));
+        if (!isLocked || attempt == MIGRATION_ATTEMPTS) {
+          throw new SQLException(
+              "cannot %s Roster's tables: %s%s"
+                  .formatted(
+                      version == 0 ? "create" : "migrate",
+                      Failures.describe(e),
+                      isLocked
+                          ? "; start the node again when no long transaction, such as a backup, uses them"
+                          : ADVICE));
+        }
+      }
     }
   }
 

@@ -11,8 +11,8 @@ import java.util.Objects;
 
 /**
  * Cheaper statements for a commit that only replaces states. They make the checks of {@code
- * roster_commit}, lock in its order, and leave every other case to it. They need the current
- * version of the schema, and their first parameters are those of a mark.
+ * roster_commit}, lock in its order, and leave every other case to it. Their first parameters are
+ * those of a mark.
  */
 final class PostgresUpdates {
 

@@ -119,10 +119,8 @@ public final class SqliteBackend implements Backend {
       }
       statement.execute("BEGIN IMMEDIATE");
       int version = version(statement);
-      if (version < Schemas.VERSION_AT_START) {
-        statement.executeUpdate(
-            Schemas.sqliteAfter(
-                version, version == 0 ? Schemas.VERSION : Schemas.VERSION_AT_START));
+      if (version < Schemas.VERSION) {
+        statement.executeUpdate(Schemas.sqliteAfter(version));
       }
       statement.execute("COMMIT");
     }
@@ -195,7 +193,7 @@ public final class SqliteBackend implements Backend {
     boolean isCommitted = false;
     try {
       session.update(begin);
-      var _ = session.schema();
+      session.checkSchema();
       T result = work.run(session);
       session.update("COMMIT");
       isCommitted = true;

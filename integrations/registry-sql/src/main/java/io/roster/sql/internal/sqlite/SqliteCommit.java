@@ -38,7 +38,7 @@ final class SqliteCommit {
 
   /** It writes to no index, so it applies only if the due time and the labels stay. */
   private static final String UPDATE =
-      "UPDATE roster_workers SET version = ?3 + 1, state = ?4, deleted = ?5"
+      "UPDATE roster_workers SET version = ?3 + 1, state = ?4, deleted = ?5, derived = ?8"
           + ROW
           + " AND version = ?3 AND typeof(state) = 'blob' AND due IS nullif(?6, 0) AND labels IS ?7"
           + " AND NOT "
@@ -46,15 +46,11 @@ final class SqliteCommit {
 
   private static final String UPSERT =
       """
-      INSERT INTO roster_workers (type_key, name, version, state, deleted, due, labels, generation)
-      VALUES (?1, ?2, ?3, ?4, ?5, nullif(?6, 0), ?7, ?8) ON CONFLICT DO UPDATE
-      SET version = ?3, state = ?4, deleted = ?5, due = nullif(?6, 0), labels = ?7, generation = ?8
+      INSERT INTO roster_workers (type_key, name, version, state, deleted, due, labels, generation, derived)
+      VALUES (?1, ?2, ?3, ?4, ?5, nullif(?6, 0), ?7, ?8, ?9) ON CONFLICT DO UPDATE
+      SET version = ?3, state = ?4, deleted = ?5, due = nullif(?6, 0), labels = ?7, generation = ?8,
+        derived = iif(?9 = '', derived, ?9)
       """;
-
-  private static final String UPDATE_WITH_VIEW = UPDATE.replace("SET ", "SET derived = ?8, ");
-  private static final String UPSERT_WITH_VIEW =
-      UPSERT.replace("generation)", "generation, derived)").replace("?8)", "?8, ?9)")
-          + ", derived = iif(?9 = '', derived, ?9)";
 
   private final SqliteSession session;
   private final ClusterKey cluster;
@@ -183,7 +179,7 @@ final class SqliteCommit {
   }
 
   private void storePatches(Stored row, Change change) throws SQLException {
-    if (change.isWhole() && row.hasPatches() && session.hasPatches()) {
+    if (change.isWhole() && row.hasPatches()) {
       session.update("DELETE FROM roster_patches" + ROW, row.type(), row.name());
     } else if (!change.isWhole() && !row.hasPatches()) {
       session.update(
@@ -205,7 +201,7 @@ final class SqliteCommit {
   private boolean update(long type, Change put, IndexColumns index) throws SQLException {
     int rows =
         session.update(
-            session.hasView() ? UPDATE_WITH_VIEW : UPDATE,
+            UPDATE,
             type,
             put.name().value(),
             put.base(),
@@ -221,7 +217,7 @@ final class SqliteCommit {
       throws SQLException {
     String labels = index.labelsText();
     session.update(
-        session.hasView() ? UPSERT_WITH_VIEW : UPSERT,
+        UPSERT,
         row.type(),
         row.name(),
         version,

@@ -5,16 +5,13 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.sql.internal.backend.Backend;
 import io.roster.sql.internal.backend.ClusterKey;
-import io.roster.sql.internal.backend.IndexColumns;
 import io.roster.sql.internal.backend.MarkRequest;
-import io.roster.sql.internal.backend.RowPatches;
 import io.roster.sql.internal.backend.Schemas;
 import io.roster.sql.internal.backend.SqlRequest;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,9 +24,6 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
 
   private final Connection connection;
   private final Map<String, PreparedStatement> statements = new HashMap<>();
-
-  /** The version that the statements were prepared for. */
-  private int schema;
 
   SqliteSession(Connection connection) {
     this.connection = connection;
@@ -82,7 +76,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
 
   @Override
   public Optional<Backend.Marked<List<Change.Result>>> commit(
-      MarkRequest.Mark mark, List<Change> changes, int schema) throws SQLException {
+      MarkRequest.Mark mark, List<Change> changes) throws SQLException {
     Optional<Long> value = query(MarkRequest.ADVANCE, mark);
     return value.isEmpty()
         ? Optional.empty()
@@ -97,44 +91,12 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
     return new SqliteCommit(this, cluster).insert(workers);
   }
 
-  /** Each transaction begins with this, because another node may have finished an upgrade. */
+  /** Each transaction begins with this, because a newer node may have migrated the tables. */
   @Override
-  public int schema() throws SQLException {
-    int found =
+  public void checkSchema() throws SQLException {
+    var _ =
         Schemas.requireUsable(
             Schemas.SQLITE_VERSIONS, sql -> query(sql, row -> row.getInt(1)).getFirst());
-    if (found != schema) {
-      schema = found;
-      for (PreparedStatement statement : statements.values()) {
-        statement.close();
-      }
-      statements.clear();
-    }
-    return found;
-  }
-
-  boolean hasView() {
-    return schema >= IndexColumns.VIEW_SCHEMA;
-  }
-
-  boolean hasPatches() {
-    return schema >= RowPatches.SCHEMA;
-  }
-
-  @Override
-  public void finishUpgrade() throws SQLException {
-    if (schema < Schemas.VERSION) {
-      try (Statement statement = connection.createStatement()) {
-        statement.executeUpdate(Schemas.sqliteAfter(schema, Schemas.VERSION));
-      }
-    }
-  }
-
-  /** The statements use the names of version 2. See {@code sqlite-3.sql}. */
-  private String renamed(String sql) {
-    return hasPatches()
-        ? sql.replaceAll("\\bpart\\b", "shard").replaceAll("\\bbeats\\b", "heartbeats")
-        : sql;
   }
 
   /** Only the wait for the lock has a time limit. */
@@ -153,7 +115,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   private PreparedStatement bind(String sql, @Nullable Object[] parameters) throws SQLException {
     PreparedStatement statement = statements.get(sql);
     if (statement == null) {
-      statement = connection.prepareStatement(renamed(sql));
+      statement = connection.prepareStatement(sql);
       statements.put(sql, statement);
     }
     int count = statement.getParameterMetaData().getParameterCount();

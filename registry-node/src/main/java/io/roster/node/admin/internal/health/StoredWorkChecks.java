@@ -49,11 +49,6 @@ public final class StoredWorkChecks {
       checks.add(new Check("jobs readable", false, detail));
     }
     found.outdatedViews().forEach(it -> checks.add(warning("state views", it)));
-    if (found.hasOldView()) {
-      String detail =
-          "a query of roster_states for one type can fail on the rows of another; run 'roster finish-upgrade' to replace the view";
-      checks.add(warning("store schema", detail));
-    }
     return checks;
   }
 

@@ -52,13 +52,8 @@ record FillViewRoute(NodeFleet fleet) implements AdminRoutes.Handler {
       return Answer.conflict(InspectionRoutes.FROZEN);
     }
     try {
-      if (database.awaitsUpgrade()) {
-        database.verify(); // another node may have just finished it
-      }
-      return database.awaitsUpgrade()
-          ? Answer.conflict("the view needs schema 3; run 'roster finish-upgrade' first")
-          : fill(
-              type, ListQuery.of(request, PAGE, PAGE), database.counts().getOrDefault(alias, 0L));
+      return fill(
+          type, ListQuery.of(request, PAGE, PAGE), database.counts().getOrDefault(alias, 0L));
     } catch (StoreException | IllegalStateException e) {
       return new Answer(503, Map.of("error", String.valueOf(e.getMessage())));
     }

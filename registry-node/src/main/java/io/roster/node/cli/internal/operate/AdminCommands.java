@@ -244,7 +244,7 @@ public final class AdminCommands {
       name = "finish-upgrade",
       description = {
         "Ends an upgrade, after which nodes of earlier versions are refused for good.",
-        "It raises the version of the voters' log, migrates the database and updates its view.",
+        "It raises the version of the voters' log.",
         "In an upgrade from release 1, it lets the new nodes take over the workers, after an old node has failed instead of leaving.",
         "The failed nodes must be stopped for good. Exits with 1 if an old node is up, or a voter is missing."
       })
@@ -263,12 +263,6 @@ public final class AdminCommands {
 
   private static String describeUpgrade(JsonObject reply) {
     var lines = new ArrayList<String>();
-    if (reply.has("migrated")) {
-      lines.add("the database is migrated; nodes of earlier versions cannot use it");
-    }
-    if (reply.has("viewReplaced")) {
-      lines.add("the view roster_states is replaced");
-    }
     if (reply.has("version")) {
       lines.add(
           "the cluster has version "

@@ -28,14 +28,12 @@ public final class StoreAudit {
    * @param withoutNode the other types that have stored jobs
    * @param unreadable for each type that has any, a job whose input the last node could not read
    * @param outdatedViews one line for each type
-   * @param hasOldView see {@link Database#hasOldView}
    */
   public record Report(
       Set<String> runnable,
       List<String> withoutNode,
       List<String> unreadable,
-      List<String> outdatedViews,
-      boolean hasOldView) {}
+      List<String> outdatedViews) {}
 
   private static final Duration WAIT = Duration.ofSeconds(3);
   private static final long VIEWS_NANOS = Duration.ofMinutes(1).toNanos();
@@ -72,7 +70,7 @@ public final class StoreAudit {
         && (count != typeCount || nowNanos - viewCheckNanos >= VIEWS_NANOS)) {
       typeCount = count;
       viewCheckNanos = nowNanos;
-      viewCheck = lanes.search(this::checkViews);
+      viewCheck = lanes.search(views::check);
     }
   }
 
@@ -101,12 +99,6 @@ public final class StoreAudit {
         runnable,
         StuckJobs.typesWithoutNode(store, runnable),
         unreadable,
-        checkViews(store),
-        database.isPresent() && database.get().hasOldView());
-  }
-
-  /** Only a database with the current schema has the view. */
-  private List<String> checkViews(WorkerStore store) throws StoreException {
-    return database.filter(it -> !it.awaitsUpgrade()).isPresent() ? views.check(store) : List.of();
+        database.isPresent() ? views.check(store) : List.of());
   }
 }

@@ -34,19 +34,6 @@ public interface Database extends WorkerStore, AutoCloseable {
     return Optional.empty();
   }
 
-  /** Whether it keeps a schema for earlier versions, as of {@link #verify}. Does not block. */
-  default boolean awaitsUpgrade() {
-    return false;
-  }
-
-  /** Whether a query of its view can fail on the rows of another type. */
-  default boolean hasOldView() throws StoreException {
-    return false;
-  }
-
-  /** Gives it the current view and schema. The schema locks out earlier nodes in all clusters. */
-  default void finishUpgrade() throws StoreException {}
-
   /** The nodes that use it. */
   NodeTable nodes();
 

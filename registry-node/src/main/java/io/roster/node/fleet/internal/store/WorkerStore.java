@@ -114,11 +114,6 @@ public interface WorkerStore {
         .toList();
   }
 
-  /** How many bytes of the state a commit would send. Does not block. */
-  default int bytesOf(Change change) {
-    return change.bytes();
-  }
-
   /** One result for each change, in their order. A refused change does not affect the others. */
   List<Change.Result> commit(List<Change> changes) throws StoreException;
 

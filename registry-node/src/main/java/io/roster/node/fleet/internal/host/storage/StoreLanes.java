@@ -133,7 +133,7 @@ public final class StoreLanes implements StoreClient {
   }
 
   private boolean isLarge(Change change) {
-    return store.bytesOf(change) > WorkerStore.SMALL_BYTES_MAX;
+    return change.bytes() > WorkerStore.SMALL_BYTES_MAX;
   }
 
   private Predicate<Change> commitBatch() {
@@ -141,7 +141,7 @@ public final class StoreLanes implements StoreClient {
     return oneOwnershipPerShard()
         .and(
             change -> {
-              long before = bytes.getAndAdd(store.bytesOf(change));
+              long before = bytes.getAndAdd(change.bytes());
               return before == 0 || bytes.get() <= WorkerStore.BATCH_BYTES_MAX;
             });
   }
