@@ -37,6 +37,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

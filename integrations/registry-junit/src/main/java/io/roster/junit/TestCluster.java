@@ -94,14 +94,15 @@ public final class TestCluster implements AutoCloseable {
   long incarnations;
   private volatile boolean isClosed;
 
-  private TestCluster(List<RosterModule> modules, TestStore store, List<String> voters) {
+  private TestCluster(
+      List<RosterModule> modules, TestStore store, List<String> voters, Instant now) {
     this.store = store;
     this.voters = voters;
     this.modules = modules;
     loop = new ClusterLoop(!voters.isEmpty());
     topology = new Topology(loop);
     // Starts at a whole millisecond, which is the precision of durable timers.
-    clock = new TestClock(Instant.ofEpochMilli(System.currentTimeMillis()), loop.testTime);
+    clock = new TestClock(Instant.ofEpochMilli(now.toEpochMilli()), loop.testTime);
     idle = new IdleWait(loop, () -> topology.nodes().stream().map(node -> node.system).toList());
     clients = new TestClients(loop, clock, this::workingFirst);
   }
@@ -136,8 +137,19 @@ public final class TestCluster implements AutoCloseable {
   }
 
   static TestCluster start(List<NodeOptions> nodes, TestStore store, RosterModule... modules) {
+    return startAt(Instant.now(), 0, nodes, store, modules);
+  }
+
+  /** The clock starts at {@code now}, and the nodes' incarnations follow the given one. */
+  static TestCluster startAt(
+      Instant now,
+      long incarnation,
+      List<NodeOptions> nodes,
+      TestStore store,
+      RosterModule... modules) {
     var voters = nodes.getFirst().quorumVoters().stream().map(NodeName::value).toList();
-    var cluster = new TestCluster(List.of(modules), store, voters);
+    var cluster = new TestCluster(List.of(modules), store, voters, now);
+    cluster.incarnations = incarnation;
     try {
       cluster.startNodes(nodes);
       cluster.settle();

@@ -35,7 +35,7 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * Has three voters write the files for {@link ReleasedLogsTest}, into the folder that is its
- * argument. It runs once for each release, on that release's jars: see {@code .ci/record-log}.
+ * argument. It runs once for each release, on that release's jars: see {@code .ci/record}.
  */
 final class ReleasedLogWriter {
   static final List<String> VOTERS = List.of("a", "b", "c");
