@@ -66,8 +66,7 @@ public interface Workers {
    * has connected again, and misses what was published in between.
    *
    * <p>A node drops publications for a client that exceed the client's message limit, or three
-   * quarters of the connection's send buffer. A publication from a node of an older version can
-   * arrive twice when the client changes its node.
+   * quarters of the connection's send buffer.
    *
    * @throws IllegalArgumentException if the topic is not a valid {@code ProcessName}
    * @throws IllegalStateException if the node or client is closed; or if a client has 10,000 other

@@ -71,13 +71,6 @@ public final class Part implements Scheduler, AutoCloseable {
     Scheduler forPart(String name);
   }
 
-  private record Shared(Scheduler scheduler) implements Schedulers {
-    @Override
-    public Scheduler forPart(String name) {
-      return scheduler;
-    }
-  }
-
   private Part(ProcessSystem system, String name, @Nullable Part neighbour) {
     this.system = system;
     this.name = "roster." + name;
@@ -85,20 +78,6 @@ public final class Part implements Scheduler, AutoCloseable {
     own = system.extension(Schedulers.class, () -> ownThreads).forPart(name);
     scheduler =
         neighbour != null && own instanceof PartThread ? new SharedThread(neighbour.own, own) : own;
-  }
-
-  /**
-   * Makes all parts of a node use the thread and the clock of {@code scheduler}. Call it before the
-   * first part starts.
-   *
-   * @deprecated install {@link Schedulers}
-   */
-  @Deprecated
-  public static void runAllOn(ProcessSystem system, Scheduler scheduler) {
-    var shared = new Shared(scheduler);
-    if (!system.extension(Schedulers.class, () -> shared).equals(shared)) {
-      throw new IllegalStateException("expected a node without parts, got: " + system.node());
-    }
   }
 
   /** Starts a part under the node's supervisor, with the local name {@code roster.<name>}. */

@@ -1,7 +1,6 @@
 package io.roster.core.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -31,16 +30,14 @@ class PartTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // programs may still call it
-  void schedulers_can_be_chosen_only_before_the_first_part_starts() throws Exception {
+  void a_part_runs_on_the_scheduler_that_its_node_has_installed() throws Exception {
     try (var other = ProcessSystem.local("other")) {
-      Part.runAllOn(other, part);
+      var _ = other.extension(Part.Schedulers.class, () -> _ -> part);
 
       Part.start(other, "guest").execute(() -> events.add(Thread.currentThread().getName()));
 
       assertThat(events.take()).isEqualTo("test@" + system.node().name());
     }
-    assertThatIllegalStateException().isThrownBy(() -> Part.runAllOn(system, part));
   }
 
   @Test

@@ -9,12 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -27,18 +24,6 @@ import java.util.stream.Collectors;
 public final class LoopbackNetwork implements AutoCloseable {
 
   private final Map<NodeName, Node> nodes = new TreeMap<>();
-  private final ExecutorService sharedThread =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("loopback").factory());
-
-  /**
-   * Adds a node without links, which receives on the network's own thread.
-   *
-   * @deprecated pass an executor to {@link #join(NodeId, Executor, Predicate)}
-   */
-  @Deprecated
-  public Transport join(NodeId self) {
-    return join(self, sharedThread, frame -> false);
-  }
 
   /** Adds a node that receives on {@code inbox} and loses the outgoing frames that match. */
   public synchronized Transport join(NodeId self, Executor inbox, Predicate<Frame> loses) {
@@ -50,16 +35,6 @@ public final class LoopbackNetwork implements AutoCloseable {
   public synchronized void link(NodeName one, NodeName other) {
     node(one).up(node(other));
     node(other).up(node(one));
-  }
-
-  /**
-   * Links every pair of nodes.
-   *
-   * @deprecated use {@link #link}
-   */
-  @Deprecated
-  public synchronized void linkAll() {
-    nodes.values().forEach(node -> nodes.values().forEach(node::up));
   }
 
   /** Closes a link. Frames in flight arrive before the down event. */
@@ -75,16 +50,6 @@ public final class LoopbackNetwork implements AutoCloseable {
     nodes.values().forEach(node -> node.down(name));
   }
 
-  /**
-   * Waits until the network's own thread has delivered all earlier events and frames.
-   *
-   * @deprecated wait for the executor that you passed to {@link #join(NodeId, Executor, Predicate)}
-   */
-  @Deprecated
-  public void awaitDelivery() {
-    CompletableFuture.runAsync(() -> {}, sharedThread).join();
-  }
-
   private Node node(NodeName name) {
     return Objects.requireNonNull(nodes.get(name), name + " has not joined");
   }
@@ -92,7 +57,6 @@ public final class LoopbackNetwork implements AutoCloseable {
   @Override
   public synchronized void close() {
     nodes.values().forEach(node -> node.linked.clear());
-    sharedThread.shutdown();
   }
 
   private final class Node implements Transport {

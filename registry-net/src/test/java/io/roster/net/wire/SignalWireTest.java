@@ -66,14 +66,14 @@ class SignalWireTest {
   }
 
   @Test
-  void a_down_of_an_older_node_does_not_say_that_the_server_has_exited() throws Exception {
+  void a_down_without_the_flag_does_not_say_that_the_server_has_exited() throws Exception {
     var down = new Signal.Down(new Ref(NODE, 1), PID, ExitReason.killed());
     var envelope = new SignalEnvelope(7, Optional.empty(), new Content.Exited(down), "");
-    var older = SignalFrame.parseFrom(SignalWire.encode(envelope)).toBuilder();
-    older.getDownBuilder().clearExited();
+    var plain = SignalFrame.parseFrom(SignalWire.encode(envelope)).toBuilder();
+    plain.getDownBuilder().clearExited();
 
     assertThat(SignalWire.decode(NODE, NODE, SignalWire.encode(envelope))).isEqualTo(envelope);
-    assertThat(SignalWire.decode(NODE, NODE, older.build().toByteString()).content())
+    assertThat(SignalWire.decode(NODE, NODE, plain.build().toByteString()).content())
         .isEqualTo(new Content.Plain(down));
   }
 

@@ -51,17 +51,6 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   /**
-   * Listens on the address in the options.
-   *
-   * @deprecated pass the address to listen on
-   */
-  @Deprecated
-  public static HazelcastArbiter start(
-      HazelcastOptions options, Membership membership, Ticker ticker) throws IOException {
-    return start(options, options.bind(), membership, ticker);
-  }
-
-  /**
    * Returns immediately. The stores are unavailable until the member has joined.
    *
    * @param listen the address in the options, a wildcard, or one to which NAT translates it

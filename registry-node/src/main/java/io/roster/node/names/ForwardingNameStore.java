@@ -58,13 +58,9 @@ public final class ForwardingNameStore implements NameStore {
     this.submitter = MoreExecutors.newSequentialExecutor(Thread::startVirtualThread);
   }
 
-  /** Wraps {@code local} and starts serving the operations that peers forward. */
-  public static NameStore start(NameStore local, Transport transport) {
-    return start(local, transport, new SickNodes());
-  }
-
   /**
-   * Forwards nothing to a node that is set aside.
+   * Wraps {@code local} and starts serving the operations that peers forward. Forwards nothing to a
+   * node that is set aside.
    *
    * @hidden Internal: public only for Roster's own packages.
    */

@@ -19,11 +19,8 @@ import io.roster.core.server.ServerRef;
 import io.roster.net.internal.ListenerQueue;
 import io.roster.net.internal.Waits;
 import io.roster.net.internal.input.MetadataLimit;
-import io.roster.net.membership.Membership;
-import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.engine.NameEngine;
@@ -99,22 +96,6 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
             (name, gone, budget) ->
                 part.search.find(name, gone, budget).thenApply(OwnerSearch.Result::owner),
             part.searchPart);
-  }
-
-  /**
-   * @hidden Internal: only Roster calls it.
-   */
-  public static GlobalNames start(
-      ProcessSystem system,
-      Transport transport,
-      Membership membership,
-      NameStore store,
-      NamesOptions options) {
-    var context = new NamesContext(system, transport, membership, options.resolver());
-    var table = new TableEngine(context, store);
-    GlobalNames names = start(context, table, table, options);
-    context.part.execute(table::run);
-    return names;
   }
 
   /**

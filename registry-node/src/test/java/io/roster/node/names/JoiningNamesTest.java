@@ -49,7 +49,7 @@ class JoiningNamesTest {
       try (var system = ProcessSystem.builder(joiner.id()).build()) {
         var _ = system.extension(Part.Schedulers.class, () -> _ -> clock);
         var _ =
-            GlobalNames.start(
+            NamesCluster.startNames(
                 system, joiner.transport(), joiner.membership(), store, NamesOptions.DEFAULT);
         assertThat(yields.resultNow().getAsBoolean()).isFalse();
 

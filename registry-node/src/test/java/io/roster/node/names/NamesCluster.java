@@ -4,7 +4,11 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.membership.Membership;
+import io.roster.net.transport.Transport;
 import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.engine.NamesContext;
+import io.roster.node.names.internal.engine.TableEngine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +46,25 @@ public final class NamesCluster implements AutoCloseable {
     }
   }
 
+  /** Starts the names of a node without voters. */
+  public static GlobalNames startNames(
+      ProcessSystem system,
+      Transport transport,
+      Membership membership,
+      NameStore store,
+      NamesOptions options) {
+    var context = new NamesContext(system, transport, membership, options.resolver());
+    var table = new TableEngine(context, store);
+    GlobalNames names = GlobalNames.start(context, table, table, options);
+    context.part.execute(table::run);
+    return names;
+  }
+
   public NamesNode start(String name) {
     var node = cluster.start(name, 1);
     var system = ProcessSystem.builder(node.id()).build();
     var names =
-        GlobalNames.start(system, node.transport(), node.membership(), stores.apply(node), options);
+        startNames(system, node.transport(), node.membership(), stores.apply(node), options);
     var started = new NamesNode(node, system, names);
     nodes.add(started);
     cluster.awaitDelivery();

@@ -87,9 +87,9 @@ class OddRequestsTest {
     }
   }
 
-  /** Claims are decoded with this constructor, and an older node does not check their keys. */
+  /** Claims are decoded with this constructor, and early releases did not check their keys. */
   @ModeTest
-  void a_claim_from_an_older_node_can_be_sent_to_clients() throws Exception {
+  void a_claim_with_colliding_keys_can_be_sent_to_clients() throws Exception {
     Claim own = Owners.own(cluster.node(), "name");
     Claim old = own.transferredTo(own.owner(), own.id(), keys(sameHash(300)));
     var entry = new RegistryReply.Entry("name", old.owner(), old.metadata());

@@ -30,7 +30,6 @@ public final class KeyCodec {
             io.roster.proto.gossip.KeyReport.newBuilder()
                 .setFrom(Values.write(report.node()))
                 .addAllKeyIds(report.keys())
-                .setKept(report.kept())
                 .addAllNextKeyIds(report.next())
                 .setRefusal(report.problem()))
         .build()
@@ -58,9 +57,7 @@ public final class KeyCodec {
       return new KeyReport(
           Values.read(report.getFrom()),
           report.getKeyIdsList(),
-          report.getKept() && report.getNextKeyIdsCount() == 0
-              ? report.getKeyIdsList()
-              : report.getNextKeyIdsList(),
+          report.getNextKeyIdsList(),
           report.getRefusal());
     } catch (IllegalArgumentException e) {
       throw new MalformedGossip("expected a keyring of a node, got: " + e.getMessage(), e);

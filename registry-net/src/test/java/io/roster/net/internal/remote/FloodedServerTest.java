@@ -22,12 +22,12 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // the shortcuts of LoopbackNetwork must keep working
 class FloodedServerTest {
 
   private final NodeId client = new NodeId(new NodeName("client"), 1);
@@ -43,14 +43,16 @@ class FloodedServerTest {
           pauses.add(action);
           return () -> false;
         };
-    try (var network = new LoopbackNetwork();
+    try (var inbox = Executors.newSingleThreadExecutor();
+        var network = new LoopbackNetwork();
         var here = ProcessSystem.builder(client).reporter(reports::add).timers(timers).build();
         var there = ProcessSystem.builder(flooded).reporter(_ -> {}).build()) {
-      RemoteSignals.connect(here, ByteBudget.of(here), network.join(client), TestMessages.TYPES);
+      RemoteSignals.connect(
+          here, ByteBudget.of(here), network.join(client, inbox, _ -> false), TestMessages.TYPES);
       RemoteSignals.connect(
           there,
           ByteBudget.of(there),
-          new Counting(network.join(flooded), mayBreak),
+          new Counting(network.join(flooded, inbox, _ -> false), mayBreak),
           TestMessages.TYPES);
       network.link(client.name(), flooded.name());
       var options = StartOptions.DEFAULT.withMailboxMax(1);

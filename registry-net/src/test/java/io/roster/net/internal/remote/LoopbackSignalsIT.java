@@ -8,18 +8,21 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
 import io.roster.net.transport.LoopbackNetwork;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-@SuppressWarnings("deprecation") // the shortcuts of LoopbackNetwork must keep working
 class LoopbackSignalsIT implements RemoteSignalsContract {
 
   private final NodeId hereId = new NodeId(new NodeName("here"), 3);
   private final NodeId thereId = new NodeId(new NodeName("there"), 4);
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
+  private final ExecutorService inbox = Executors.newSingleThreadExecutor();
   private final LoopbackNetwork network = new LoopbackNetwork();
   private final ProcessSystem here = ProcessSystem.builder(hereId).reporter(reports::add).build();
   private final ProcessSystem there =
@@ -30,8 +33,10 @@ class LoopbackSignalsIT implements RemoteSignalsContract {
 
   @BeforeEach
   void start() {
-    RemoteSignals.connect(here, ByteBudget.of(here), network.join(hereId), OnlyHere.TYPES);
-    RemoteSignals.connect(there, ByteBudget.of(there), network.join(thereId), TestMessages.TYPES);
+    RemoteSignals.connect(
+        here, ByteBudget.of(here), network.join(hereId, inbox, _ -> false), OnlyHere.TYPES);
+    RemoteSignals.connect(
+        there, ByteBudget.of(there), network.join(thereId, inbox, _ -> false), TestMessages.TYPES);
     heal();
   }
 
@@ -40,6 +45,7 @@ class LoopbackSignalsIT implements RemoteSignalsContract {
     network.close();
     here.close();
     there.close();
+    inbox.close();
   }
 
   @Override
@@ -60,7 +66,7 @@ class LoopbackSignalsIT implements RemoteSignalsContract {
   @Override
   public void heal() {
     network.link(hereId.name(), thereId.name());
-    network.awaitDelivery();
+    CompletableFuture.runAsync(() -> {}, inbox).join();
   }
 
   @Override

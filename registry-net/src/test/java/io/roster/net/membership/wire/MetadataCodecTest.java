@@ -37,11 +37,4 @@ class MetadataCodecTest {
         .isInstanceOf(MalformedGossip.class)
         .hasMessageContaining("expected protocol versions from 1 to 65535, the oldest first, got:");
   }
-
-  @Test
-  void the_load_field_of_older_nodes_is_ignored() throws Exception {
-    byte[] weightOneLoadFour = {5 << 3, 1, 9 << 3, 4};
-
-    assertThat(Values.read(Metadata.parseFrom(weightOneLoadFour))).isEqualTo(NodeMetadata.PLAIN);
-  }
 }

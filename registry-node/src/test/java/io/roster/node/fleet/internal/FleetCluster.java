@@ -49,6 +49,7 @@ import io.roster.node.groups.Topics;
 import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.names.NamesCluster;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
@@ -358,7 +359,7 @@ final class FleetCluster implements AutoCloseable {
           network.join(id, task -> later(inbox, task), frame -> loses.test(this, frame));
       var membership = new Gossip();
       names =
-          GlobalNames.start(
+          NamesCluster.startNames(
               processes, transport, membership, new SharedStore(this), NamesOptions.DEFAULT);
       fleet =
           NodeFleet.start(

@@ -48,7 +48,7 @@ class PeerStreamTest {
   }
 
   @Test
-  void an_older_receiver_gets_the_whole_snapshot_by_repeating_its_request() {
+  void a_receiver_gets_the_whole_snapshot_by_repeating_its_request() {
     IntStream.rangeClosed(1, NAMES).forEach(i -> state.hold(claim(SELF, i)));
 
     for (int window = 0; window < 5; window++) {
@@ -59,7 +59,7 @@ class PeerStreamTest {
   }
 
   @Test
-  void an_older_sender_is_not_asked_to_repeat_its_snapshot() {
+  void a_sender_that_has_sent_all_parts_is_not_asked_to_repeat_them() {
     IntStream.rangeClosed(1, NAMES).forEach(i -> remote.hold(claim(PEER, i)));
 
     remote.own.snapshot().forEachRemaining(part -> stream.snapshot((Snapshot) part));

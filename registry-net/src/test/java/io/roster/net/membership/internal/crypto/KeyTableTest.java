@@ -263,21 +263,6 @@ class KeyTableTest {
     }
 
     @Test
-    void a_report_from_an_older_node_uses_the_kept_flag() throws Exception {
-      var keeps = KeyCodec.encode(new KeyReport(AWAY, List.of(7, 9), List.of(7, 9), ""));
-      var loses = KeyCodec.encode(new KeyReport(AWAY, List.of(7, 9), List.of(9), ""));
-
-      assertThat(KeyCodec.report(asBefore(keeps)).next()).containsExactly(7, 9);
-      assertThat(KeyCodec.report(asBefore(loses)).next()).isEmpty();
-    }
-
-    private static byte[] asBefore(byte[] report) throws Exception {
-      var message = io.roster.proto.gossip.StreamMessage.parseFrom(report).toBuilder();
-      message.getKeyReportBuilder().clearNextKeyIds();
-      return message.build().toByteArray();
-    }
-
-    @Test
     void a_key_command_is_not_a_membership_message() throws MalformedGossip {
       var command = KeyCodec.encode(KeyOrder.of(KeyOrder.Verb.LIST, 0));
 

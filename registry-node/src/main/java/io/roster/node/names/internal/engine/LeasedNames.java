@@ -45,7 +45,6 @@ public interface LeasedNames {
    */
   Part part();
 
-  /** The released {@code GlobalNames.start} cannot return it. */
   static LeasedNames of(ProcessSystem system) {
     return ProcessRuntime.of(system).nodeExtension(LeasedNames.class);
   }
