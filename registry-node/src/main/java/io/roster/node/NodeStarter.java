@@ -22,9 +22,9 @@ import io.roster.node.cluster.internal.MemberLinks;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetStorage;
+import io.roster.node.fleet.internal.host.storage.ConversionMarker;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
@@ -101,8 +101,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
         Transport.LinkListener.of(
             peer -> arbiter.member().ifPresent(it -> it.linked(peer)), _ -> {}));
     var store = ForwardingNameStore.start(arbiter.names(), transport, SickNodes.of(system));
-    Optional<Upgrade.Setup> upgrade =
-        database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip));
+    ConversionMarker.Source marker =
+        () -> arbiter.member().flatMap(HazelcastArbiter::conversionMarker);
     var ports =
         new NodePorts(
             system,
@@ -113,7 +113,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             store,
             modules.provided(),
             InstantSource.system(),
-            new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
+            new FleetStorage(
+                database, arbiter.partitions(), this::storeThread, Optional.of(marker)),
             options.dataDirectory().map(it -> DiskFolder.ofNode(it, options.name().value())));
     var services = NodeServices.start(ports, modules, options, stops);
     gossipSetup.protect(services.quorum()::list);
@@ -200,16 +201,6 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             services.meters(),
             messages,
             HttpPort.GRACE));
-  }
-
-  private Upgrade.Setup upgrade(Arbiter arbiter, GossipMembership gossip) {
-    Runnable refuseOldNodes = () -> arbiter.whenStarted(HazelcastArbiter::refuseOldMembers);
-    return new Upgrade.Setup(
-        () -> arbiter.member().map(HazelcastArbiter::records),
-        arbiter,
-        gossip,
-        refuseOldNodes,
-        GossipSetup.hasSeeds(options));
   }
 
   private Executor storeThread(String name) {

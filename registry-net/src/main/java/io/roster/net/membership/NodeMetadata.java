@@ -41,6 +41,13 @@ public record NodeMetadata(
           ProtocolVersions.FIRST,
           false);
 
+  /**
+   * The role by which a node with voters says that it knows of workers in the memory store.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public static final String MEMORY_STORE_ROLE = "roster:memory";
+
   public NodeMetadata withLink(InetSocketAddress address) {
     return with(it -> it.link = Optional.of(address));
   }

@@ -25,7 +25,6 @@ import io.roster.node.fleet.internal.FleetAdmin;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
-import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.http.internal.GlobalRef;
 import io.roster.node.http.internal.HttpFailure;
 import io.roster.node.http.internal.JsonCall;
@@ -110,7 +109,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     List<JobCounts> jobs = admin.jobCounts();
     checks.addAll(StoredWorkChecks.examineAttempts(jobs));
     admin.auditStore().ifPresent(it -> checks.addAll(StoredWorkChecks.examineStore(it, jobs)));
-    for (String hold : admin.exportAccess().map(ExportAccess::holds).orElse(List.of())) {
+    for (String hold : admin.exports().holds()) {
       checks.add(new NodeView.Check(hold, false, ImportHolds.describe(hold)));
     }
     admin
@@ -120,10 +119,6 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     if (admin.isFrozen()) {
       checks.add(new NodeView.Check("not frozen", false, InspectionRoutes.FROZEN));
     }
-    admin
-        .standIn()
-        .status()
-        .ifPresent(it -> checks.add(new NodeView.Check("upgrade", it.isServing(), it.detail())));
     return checks;
   }
 
@@ -138,10 +133,10 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
       if (log.isPending()) {
         done.put("version", log.finish(gone(request)));
       }
-      if (done.isEmpty() && parts.logVersion().isPresent() && !admin.standIn().isActive()) {
+      if (done.isEmpty() && parts.logVersion().isPresent()) {
         done.put("version", ClusterFeature.NEWEST); // The reply to an earlier try may be lost.
       } else if (done.isEmpty()) {
-        admin.standIn().finish();
+        return Answer.conflict("expected an upgrade that waits, got: none");
       }
       done.put("finishing", true);
       return done;

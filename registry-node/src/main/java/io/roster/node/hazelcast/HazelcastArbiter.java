@@ -5,7 +5,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
-import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.workers.Departure;
 import io.roster.node.hazelcast.internal.workers.HazelcastPartitions;
@@ -23,7 +22,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the embedded Hazelcast member that stores names and worker records. Thread-safe.
+ * Runs the embedded Hazelcast member that stores names and the states of workers. Thread-safe.
  *
  * <p>Gossip decides the membership and Hazelcast follows. The member starts when gossip has chosen
  * a founder or knows a running member. It restarts if it stops, or if it is on the smaller side of
@@ -112,17 +111,13 @@ public final class HazelcastArbiter implements AutoCloseable {
     return keeper.stores.names;
   }
 
-  public RecordStore records() {
-    return keeper.stores.records;
-  }
-
   public MemoryPartitions partitions() {
     return partitions;
   }
 
-  /** Neither admits nor joins members of a version whose memory store has no shards. */
-  public void refuseOldMembers() {
-    keeper.refuseOldMembers();
+  /** See {@link HazelcastPartitions#conversionMarker}. */
+  public Optional<String> conversionMarker() {
+    return partitions.conversionMarker();
   }
 
   /** The address that peers dial. It may change after a failed start. */

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** The configuration of the embedded member. */
 final class HazelcastConfigs {
   static final String NAMES_MAP = "roster.names.default";
-  static final String RECORDS_MAP = "roster.workers.default";
+
+  /** Members of release 7 use it until they have converted the workers of release 1. */
+  private static final String RECORDS_MAP = "roster.workers.default";
 
   /**
    * Timeouts are much shorter than the defaults. The merge timer is off because gossip triggers
@@ -102,18 +104,17 @@ final class HazelcastConfigs {
         .getSerializationConfig()
         .addDataSerializableFactory(TypeIds.FACTORY_ID, new Serializables())
         .setJavaSerializationFilterConfig(filter());
-    config.addMapConfig(map(NAMES_MAP, NameMergePolicy.class, 500));
+    config.addMapConfig(
+        map(NAMES_MAP)
+            .setMergePolicyConfig(new MergePolicyConfig(NameMergePolicy.class.getName(), 500)));
     MergeRelief.addTo(config, NAMES_MAP);
-    config.addMapConfig(map(RECORDS_MAP, RecordMergePolicy.class, 100));
+    config.addMapConfig(map(RECORDS_MAP));
     return config;
   }
 
   /** Two synchronous backups would stop every write when one node is slow. */
-  private static MapConfig map(String name, Class<? extends JoinPolicy> policy, int mergeBatch) {
-    return new MapConfig(name)
-        .setBackupCount(1)
-        .setAsyncBackupCount(1)
-        .setMergePolicyConfig(new MergePolicyConfig(policy.getName(), mergeBatch));
+  private static MapConfig map(String name) {
+    return new MapConfig(name).setBackupCount(1).setAsyncBackupCount(1);
   }
 
   /** Opens only the member endpoint: no client, REST or memcache endpoint. */

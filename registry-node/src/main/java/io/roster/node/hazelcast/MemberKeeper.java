@@ -11,9 +11,9 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.hazelcast.internal.Copies;
 import io.roster.node.hazelcast.internal.Failover;
+import io.roster.node.hazelcast.internal.Founding;
 import io.roster.node.hazelcast.internal.GossipDiscovery;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
@@ -71,7 +71,6 @@ final class MemberKeeper {
   volatile @Nullable HazelcastInstance instance;
   private volatile boolean isLeaving;
   private volatile boolean closed;
-  private volatile boolean refusesOld;
   private volatile boolean hasYielded;
   private volatile BooleanSupplier holdsStates = () -> true;
   private volatile Consumer<StateCopies> onCopies = _ -> {};
@@ -85,7 +84,7 @@ final class MemberKeeper {
     stores =
         new MemberStores(
             membership, () -> checkedGuards().ofNames(), () -> checkedGuards().ofRecords());
-    port = new MemberPort(self.name(), options.security(), ticker);
+    port = new MemberPort(self.name(), options.security(), ticker, MemberAttributes::refusal);
     copies = new Copies(self.name());
     thread =
         Executors.newSingleThreadScheduledExecutor(
@@ -95,8 +94,8 @@ final class MemberKeeper {
     guards = new StoreGuards(membership, ticker, () -> instance, quarantine);
     views = new ViewKeeper(membership, ticker, options.rebuildAfter(), quarantine, guards);
     port.filterPackets(this::hears);
-    stores.records.migrations().onCompleted(failover::migrated);
-    stores.records.migrations().onFailed(failover::migrationFailed);
+    stores.migrations.onCompleted(failover::migrated);
+    stores.migrations.onFailed(failover::migrationFailed);
   }
 
   void start() {
@@ -111,11 +110,6 @@ final class MemberKeeper {
     quarantine.follow(sick);
     sick.probeStoreWith(new StoreProbe(membership, this::running, views::isRelayed)::probe);
     sick.onChange(this::checkSoon);
-  }
-
-  void refuseOldMembers() {
-    refusesOld = true;
-    port.requireAttribute(MemberAttributes.SHARDS);
   }
 
   /** Migrates the member's entries and stops it. Returns why not all have migrated. */
@@ -254,6 +248,7 @@ final class MemberKeeper {
       started.getPartitionService().addPartitionLostListener(failover::partitionLost);
       started.getCluster().addMembershipListener(new OnMembershipChange(this::membersChanged));
       var internals = new HazelcastInternals(started);
+      internals.requireNoOldMember(); // gossip may not know it yet
       internals.cancelPolling();
       time.steady(internals);
       internals.onConnections(failover::connectionChanged, failover::connectionLost);
@@ -300,19 +295,13 @@ final class MemberKeeper {
   private void lifecycle(LifecycleEvent event) {
     switch (event.getState()) {
       case MERGING -> {
-        saveRecords();
+        guards.returned.onMerge();
         failover.merging(this::readyAddresses);
       }
       case MERGED, MERGE_FAILED -> stores.repaired();
       case SHUTTING_DOWN, SHUTDOWN -> stores.use(null);
       default -> {}
     }
-  }
-
-  /** Stops the writes of a split's side first, or the saved records could lack one. */
-  private void saveRecords() {
-    guards.returned.onMerge();
-    stores.records.save();
   }
 
   private void drop() {
@@ -342,7 +331,7 @@ final class MemberKeeper {
     boolean lacksStates = quarantine.standsAside() && holdsStates.getAsBoolean();
     if (views.align(member, this::readyAddresses, stores.names.shouldYield())) {
       rebuilds.incrementAndGet();
-      saveRecords();
+      guards.returned.onMerge();
       drop();
     } else if (!lacksStates && !views.mayMergeSoon(member.members())) {
       copies.watch(current);
@@ -359,13 +348,17 @@ final class MemberKeeper {
     return quarantine.isKeptOut() ? List.of() : readyAddresses();
   }
 
+  /** None while a member is too old, because any other could be in its cluster. */
   private List<InetSocketAddress> readyAddresses() {
-    return membership.members().stream()
+    var members = membership.members();
+    if (!Founding.oldMembers(members).isEmpty()) {
+      return List.of();
+    }
+    return members.stream()
         .filter(member -> member.isUp() && !member.id().equals(self))
         .filter(member -> member.metadata().arbiterReady())
         .filter(member -> !quarantine.ignores(member.id().name()))
         .filter(member -> HazelcastVersion.of(member).equals(offer.version))
-        .filter(member -> !refusesOld || !StandIn.isOld(member))
         .map(member -> member.metadata().arbiterAddress())
         .flatMap(Optional::stream)
         .toList();

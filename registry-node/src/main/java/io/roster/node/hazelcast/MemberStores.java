@@ -1,11 +1,12 @@
 package io.roster.node.hazelcast;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.node.hazelcast.internal.PartitionBatches;
 import io.roster.node.hazelcast.internal.names.HazelcastNameStore;
 import io.roster.node.hazelcast.internal.workers.HazelcastPartitions;
-import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
+import io.roster.node.hazelcast.internal.workers.Migrations;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberStores {
 
   final HazelcastNameStore names;
-  final HazelcastRecordStore records;
   final HazelcastPartitions partitions;
+  final Migrations migrations = new Migrations(Ticker.SYSTEM);
   final List<PartitionBatches<?, ?>> maps;
 
   /** The suppliers say why a store is unavailable, or return null. */
@@ -24,32 +25,29 @@ final class MemberStores {
       Supplier<@Nullable String> ofNames,
       Supplier<@Nullable String> ofRecords) {
     names = new HazelcastNameStore(HazelcastConfigs.NAMES_MAP, ofNames);
-    records = new HazelcastRecordStore(HazelcastConfigs.RECORDS_MAP, ofRecords);
-    partitions = new HazelcastPartitions(membership, ofRecords, records.migrations());
-    maps = List.of(names.map(), records.map(), partitions.batches);
+    partitions = new HazelcastPartitions(membership, ofRecords, migrations);
+    maps = List.of(names.map(), partitions.batches);
   }
 
   void use(@Nullable HazelcastInstance next) {
     names.use(next);
-    records.use(next);
+    migrations.use(next);
     partitions.use(next);
   }
 
   void repaired() {
-    names.map().repaired();
-    records.repaired();
+    names.repaired();
     partitions.tick();
   }
 
   void tick() {
     maps.forEach(PartitionBatches::refuseOverdue);
-    records.tick();
     partitions.tick();
   }
 
   void close() {
     names.close();
-    records.close();
+    migrations.use(null);
     partitions.close();
   }
 }

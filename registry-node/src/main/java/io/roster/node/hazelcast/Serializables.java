@@ -2,14 +2,9 @@ package io.roster.node.hazelcast;
 
 import com.hazelcast.nio.serialization.DataSerializableFactory;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
-import io.roster.node.hazelcast.internal.Batch;
-import io.roster.node.hazelcast.internal.ReplicatedBatch;
 import io.roster.node.hazelcast.internal.TypeIds;
-import io.roster.node.hazelcast.internal.names.HazelcastNameStore;
 import io.roster.node.hazelcast.internal.names.NameWrites;
 import io.roster.node.hazelcast.internal.workers.CopyOperations;
-import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
-import io.roster.node.hazelcast.internal.workers.KeptRecords;
 import java.util.List;
 
 /** Creates the objects that members exchange by type id, so no class is loaded by name. */
@@ -18,24 +13,13 @@ final class Serializables implements DataSerializableFactory {
   @Override
   public IdentifiedDataSerializable create(int typeId) {
     return switch (typeId) {
-      case TypeIds.NAME_BATCH -> new Batch<>(HazelcastNameStore.SCHEMA);
       case TypeIds.NAME_MERGE_POLICY -> new NameMergePolicy();
-      case TypeIds.RECORD_BATCH -> new Batch<>(HazelcastRecordStore.SCHEMA);
-      case TypeIds.RECORD_MERGE_POLICY -> new RecordMergePolicy();
-      case TypeIds.REPLICATED_BATCH -> new ReplicatedBatch();
-      case TypeIds.KEPT_RECORDS -> new KeptRecords();
       case TypeIds.COPY_COMMANDS -> new CopyOperations.Commands(List.of());
       case TypeIds.COPY_OUTCOMES -> new CopyOperations.Outcomes(List.of());
       case TypeIds.COPY_BACKUP -> new CopyOperations.Backup(List.of());
       case TypeIds.COPY_WHOLE -> new CopyOperations.Whole(List.of());
       case TypeIds.NAME_WRITES -> new NameWrites();
-      default ->
-          throw new IllegalArgumentException(
-              "expected a type from %d to %d, got: %d"
-                  .formatted(TypeIds.NAME_BATCH, TypeIds.NAME_WRITES, typeId));
+      default -> throw new IllegalArgumentException("expected a type of Roster, got: " + typeId);
     };
   }
-
-  /** A supertype of the released merge policies. */
-  interface Stateless extends TypeIds.IdOnly {}
 }

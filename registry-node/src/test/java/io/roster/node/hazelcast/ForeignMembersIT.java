@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.MemberAttributes;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,6 @@ class ForeignMembersIT {
 
       assertThat(internals.members()).containsExactly("a#7");
       assertThat(internals.foreignMembers()).containsExactly("127.0.0.1:" + address.getPort());
-      assertThat(internals.doAllHave(ClusterFeature.SHARDED_MEMORY_STORE)).isFalse();
     } finally {
       plain.getLifecycleService().terminate();
       ours.getLifecycleService().terminate();

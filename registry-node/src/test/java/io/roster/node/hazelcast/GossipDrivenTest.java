@@ -10,7 +10,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.node.hazelcast.internal.Batch;
+import io.roster.net.membership.ProtocolVersions;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.hazelcast.internal.Founding;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.internal.TypeIds;
@@ -23,6 +24,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GossipDrivenTest {
 
@@ -36,12 +39,19 @@ class GossipDrivenTest {
   }
 
   private static Member member(String name, MemberState state, boolean ready) {
+    return member(name, state, ready, ClusterFeature.OLDEST);
+  }
+
+  private static Member member(String name, MemberState state, boolean ready, int version) {
     return new Member(
         id(name),
         ADDRESS,
         state,
         1,
-        NodeMetadata.PLAIN.withArbiter(ADDRESS).withArbiterReady(ready));
+        NodeMetadata.PLAIN
+            .withArbiter(ADDRESS)
+            .withArbiterReady(ready)
+            .withProtocols(new ProtocolVersions(1, version)));
   }
 
   @Nested
@@ -63,6 +73,19 @@ class GossipDrivenTest {
 
       assertThat(Founding.decide(id("a"), new HazelcastVersion("5.8"), members))
           .isEqualTo(Founding.OTHER_VERSION);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ALIVE, true, WAIT", "ALIVE, false, JOIN", "DEAD, true, JOIN"})
+    void a_node_joins_nobody_while_an_older_release_runs_a_member(
+        MemberState state, boolean isReady, Founding expected) {
+      var members =
+          List.of(
+              member("a", MemberState.ALIVE, false),
+              member("b", MemberState.ALIVE, true),
+              member("c", state, isReady, ClusterFeature.OLDEST - 1));
+
+      assertThat(Founding.decide(id("a"), VERSION, members)).isEqualTo(expected);
     }
 
     @Test
@@ -198,17 +221,6 @@ class GossipDrivenTest {
   }
 
   @Test
-  void split_reverses_join() {
-    var portions = List.of(new byte[] {1, 2}, new byte[0], new byte[] {3});
-
-    assertThat(Batch.split(Batch.join(portions))).containsExactlyElementsOf(portions);
-    assertThatThrownBy(() -> Batch.split(new byte[] {0, 0, 0, 9, 1}))
-        .hasMessageContaining("expected an array of at most 1 bytes, got: 9");
-    assertThatThrownBy(() -> Batch.split(new byte[] {0, 0, 0}))
-        .isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
   void deserialization_allows_the_cluster_state_but_no_code() {
     var filter = HazelcastConfigs.filter();
 
@@ -238,7 +250,7 @@ class GossipDrivenTest {
   void classes_that_cross_the_wire_have_numbers() {
     var types = new Serializables();
 
-    for (int type = 1; type <= TypeIds.REPLICATED_BATCH; type++) {
+    for (int type : List.of(2, 7, 8, 9, 10, 11)) {
       assertThat(types.create(type).getFactoryId()).isEqualTo(TypeIds.FACTORY_ID);
       assertThat(types.create(type).getClassId()).isEqualTo(type);
     }

@@ -7,8 +7,10 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -117,7 +119,9 @@ public final class InMemoryCluster implements AutoCloseable {
     private final Transport transport;
     private final List<Membership.Listener> memberListeners = new CopyOnWriteArrayList<>();
     private final Map<NodeName, Member> known = new ConcurrentSkipListMap<>();
-    private volatile NodeMetadata metadata = NodeMetadata.PLAIN;
+    private volatile NodeMetadata metadata =
+        NodeMetadata.PLAIN.withProtocols(
+            new ProtocolVersions(ClusterFeature.OLDEST, ClusterFeature.NEWEST));
 
     private Node(NodeId id) {
       this.id = id;

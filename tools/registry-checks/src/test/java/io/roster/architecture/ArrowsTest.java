@@ -343,7 +343,7 @@ class ArrowsTest {
   private static final String FLEET = "io.roster.node.fleet.internal";
 
   private static final Set<String> LOGIC =
-      Set.of("store", "mail", "codec", "side", "activation", "shard", "protocol", "standin");
+      Set.of("store", "mail", "codec", "side", "activation", "shard", "protocol");
 
   /** Inside the workers' engine. No row has the top package, which assembles the others. */
   private static final Map<String, Set<String>> ENGINE =
@@ -355,7 +355,6 @@ class ArrowsTest {
           Map.entry("activation", Set.of("store", "mail", "codec")),
           Map.entry("side", Set.of("store", "activation")),
           Map.entry("shard", Set.of("store", "side", "activation")),
-          Map.entry("standin", Set.of("store", "activation")),
           Map.entry("wire", Set.of("store", "side", "activation", "shard", "protocol")),
           Map.entry("memory", Set.of("store", "side", "shard", "wire")),
           Map.entry("host", logicAnd("wire")),
@@ -369,12 +368,7 @@ class ArrowsTest {
           Map.entry("host.cluster", hostAnd("host.routing", "host.job", "wire")),
           Map.entry("query", hostAnd("host.routing", "host.delivery", "host.job")),
           Map.entry("export.wire", Set.of("store")),
-          Map.entry("export", hostAnd("query", "export.wire")),
-          Map.entry("upgrade.format", Set.of("store")),
-          Map.entry("upgrade.wire", Set.of("store", "upgrade.format")),
-          Map.entry("record", Set.of("upgrade.format")),
-          Map.entry(
-              "upgrade", logicAnd("host", "memory", "record", "upgrade.format", "upgrade.wire")));
+          Map.entry("export", hostAnd("query", "export.wire")));
 
   private static Set<String> logicAnd(String... others) {
     return union(LOGIC, others);
@@ -388,21 +382,6 @@ class ArrowsTest {
   static void packages_of_the_engine_import_what_lies_below_them(JavaClasses classes) {
     checkTable(classes, FLEET, ENGINE);
   }
-
-  /** The Hazelcast adapter implements its port, and reads its formats. */
-  @ArchTest
-  static final ArchRule only_the_assembly_knows_the_upgrade =
-      noClasses()
-          .that()
-          .resideOutsideOfPackages(FLEET + ".upgrade..", FLEET + ".record")
-          .and()
-          .haveNameNotMatching(
-              ".*\\.(NodeStarter|FleetStorage|ShardAssembly|EventAssembly)(\\$.*)?")
-          .and()
-          .resideOutsideOfPackage(NODE + ".hazelcast.internal.workers")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage(FLEET + ".upgrade..");
 
   @ArchTest
   static final ArchRule only_the_assembly_knows_the_kind_of_side =

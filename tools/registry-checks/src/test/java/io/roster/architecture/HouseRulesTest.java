@@ -89,7 +89,6 @@ class HouseRulesTest {
               "io.roster.node.fleet.internal.shard",
               "io.roster.node.fleet.internal.side",
               "io.roster.node.fleet.internal.store",
-              "io.roster.node.fleet.internal.upgrade.format",
               "io.roster.node.leases.internal.message",
               "io.roster.node.leases.internal.protocol",
               "io.roster.node.log.internal.message",

@@ -356,7 +356,7 @@ class DurableTimersTest {
                   "k",
                   Duration.ofSeconds(30),
                   words.tell(turn -> turn.worker().send(type, "2", words.add("sent")))));
-      ExportAccess access = ((NodeFleet) from.node().fleet()).admin().exportAccess().orElseThrow();
+      ExportAccess access = ((NodeFleet) from.node().fleet()).admin().exports();
       access.setFrozen(true);
       var _ = access.awaitAgreement();
       from.advance(Duration.ofMinutes(1));
@@ -365,7 +365,7 @@ class DurableTimersTest {
       assertThat(from.node().exists(type, "2")).isFalse();
 
       var _ =
-          new Importer(((NodeFleet) to.node().fleet()).admin().exportAccess().orElseThrow())
+          new Importer(((NodeFleet) to.node().fleet()).admin().exports())
               .insert(new ByteArrayInputStream(file.toByteArray()), false);
       access.setFrozen(false);
 

@@ -46,7 +46,7 @@ class FreezeTest {
   }
 
   private static ExportAccess access(RosterNode node) {
-    return ((NodeFleet) node.fleet()).admin().exportAccess().orElseThrow();
+    return ((NodeFleet) node.fleet()).admin().exports();
   }
 
   static void setFrozen(TestCluster cluster, boolean isOn) throws InterruptedException {

@@ -144,7 +144,7 @@ class ReleasedStoresIT {
   }
 
   private static void importInto(TestCluster cluster, Release release) throws Exception {
-    var access = ((NodeFleet) cluster.node().fleet()).admin().exportAccess().orElseThrow();
+    var access = ((NodeFleet) cluster.node().fleet()).admin().exports();
     var export = new ByteArrayInputStream(release.unpack("export.roster"));
     var _ = new Importer(access).insert(export, false);
     cluster.settle();

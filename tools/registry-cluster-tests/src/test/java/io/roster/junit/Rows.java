@@ -17,8 +17,7 @@ final class Rows {
   private Rows() {}
 
   static Optional<RowBytes> find(TestCluster cluster, ProcessName name) throws StoreException {
-    WorkerStore store =
-        ((NodeFleet) cluster.node().fleet()).admin().exportAccess().orElseThrow().store();
+    WorkerStore store = ((NodeFleet) cluster.node().fleet()).admin().exports().store();
     int slash = name.value().indexOf('/');
     ShardId shard =
         slash < 0

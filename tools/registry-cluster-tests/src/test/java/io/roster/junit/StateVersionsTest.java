@@ -129,13 +129,7 @@ class StateVersionsTest {
       ByteString bare = ByteString.fromHex("0a0341646112044f736c6f");
       var row =
           new Imported("city", CITY.nameOf("1"), Optional.empty(), Optional.of(bare), List.of());
-      var _ =
-          ((NodeFleet) cluster.node().fleet())
-              .admin()
-              .exportAccess()
-              .orElseThrow()
-              .store()
-              .insert(List.of(row));
+      var _ = ((NodeFleet) cluster.node().fleet()).admin().exports().store().insert(List.of(row));
 
       assertThat(get(cluster).orElseThrow()).isEqualTo("Oslo");
 

@@ -221,6 +221,6 @@ class StoredMessagesTest {
   }
 
   private static ExportAccess accessOf(TestCluster cluster) {
-    return ((NodeFleet) cluster.node().fleet()).admin().exportAccess().orElseThrow();
+    return ((NodeFleet) cluster.node().fleet()).admin().exports();
   }
 }

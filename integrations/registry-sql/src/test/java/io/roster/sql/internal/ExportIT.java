@@ -312,7 +312,7 @@ class ExportIT {
   }
 
   private static WorkerStore storeOf(RosterNode node) {
-    return ((NodeFleet) node.fleet()).admin().exportAccess().orElseThrow().store();
+    return ((NodeFleet) node.fleet()).admin().exports().store();
   }
 
   @Test

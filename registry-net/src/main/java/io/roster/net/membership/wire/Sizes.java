@@ -1,6 +1,6 @@
 package io.roster.net.membership.wire;
 
-import static io.roster.net.wire.ReleasedPeers.MEMORY_STORE_ROLE;
+import static io.roster.net.membership.NodeMetadata.MEMORY_STORE_ROLE;
 
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;

@@ -55,8 +55,7 @@ final class DeliveryAssembly {
             base.shards,
             base.types,
             base.names.table,
-            ports.names(),
-            base.standIn);
+            ports.names());
     obstacles =
         new Obstacles(
             base.self,
@@ -66,7 +65,7 @@ final class DeliveryAssembly {
             base.types,
             ports.membership(),
             base.outage,
-            base.standIn);
+            base.store);
     checks =
         new StartChecks(addresses, base.running, base.types, base.idLimits, obstacles, base.holds);
     envelopes =
@@ -81,7 +80,7 @@ final class DeliveryAssembly {
             base.links,
             base.probes,
             base.part.timers(),
-            base.standIn);
+            base.store::isDormant);
     locator =
         new WorkerLocator(system, base.names.table, envelopes, base.router, base.links, base.part);
     var meter = new CallerMeter(system, base.types, base.directory, ports.meters());
@@ -139,7 +138,7 @@ final class DeliveryAssembly {
             base.names,
             checks,
             base.limits,
-            base.standIn,
+            base.store,
             base.options.startTimeout());
 
     // The processes of workers

@@ -1,12 +1,9 @@
 package io.roster.node.fleet.internal;
 
-import com.google.protobuf.ByteString;
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Transport;
-import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.host.ShardLoop;
@@ -18,9 +15,6 @@ import io.roster.node.fleet.internal.host.cluster.StorePeers;
 import io.roster.node.fleet.internal.host.cluster.TrafficReceiver;
 import io.roster.node.fleet.internal.side.QuorumSide;
 import io.roster.node.fleet.internal.side.SeedSearch;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
-import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
-import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.NameEvent;
 
@@ -48,18 +42,11 @@ final class EventAssembly {
     loop = base.loop;
     var membership = ports.membership();
     members = new MemberWatch(membership, base.node, loop, base.names, base.running);
-    // With the memory store, the upgrade looks for the seeds.
+    // The host of the memory store looks for the seeds itself.
     var seeds = new SeedSearch(base.memory.isEmpty() && base.options.hasSeeds(), loop.nowNanos());
     peers =
         new StorePeers(
-            base.identity,
-            base.links,
-            base.freeze,
-            members,
-            base.standIn,
-            base.side,
-            membership,
-            seeds);
+            base.identity, base.links, base.freeze, members, base.side, membership, seeds);
     standing = new StandingWatch(base.side, membership, loop);
     drain =
         new ShardDrain(
@@ -69,7 +56,6 @@ final class EventAssembly {
             members,
             base.running,
             base.store,
-            base.standIn,
             delivery.jobs,
             base.options.drainTimeout());
     traffic =
@@ -91,8 +77,7 @@ final class EventAssembly {
             peers,
             base.probes,
             base.failures,
-            base.standIn,
-            this::onOldFrame,
+            base.conversion::onConverting,
             base.running::onFrameRefused);
   }
 
@@ -103,7 +88,6 @@ final class EventAssembly {
     ports.transport().onLinks(Transport.LinkListener.of(_ -> {}, base.guestLane::onLinkDown));
     ports.publications().listen(delivery.topics::onPublished);
     base.store.start();
-    base.upgrade.ifPresent(Upgrade::start);
     if (base.side instanceof QuorumSide) {
       var _ = ports.quorum().onChange(() -> loop.execute(() -> {}));
     }
@@ -118,11 +102,6 @@ final class EventAssembly {
           base.node.onAside(sick.aside());
           base.node.setTypes(base.types.runnable());
         });
-  }
-
-  private void onOldFrame(NodeId from, ByteString payload) throws WireException {
-    DesiredMessage message = DesiredWire.decode(payload);
-    base.upgrade.ifPresentOrElse(it -> it.onMessage(from, message), () -> peers.onStore(from, ""));
   }
 
   /** Runs on the thread of the names. */

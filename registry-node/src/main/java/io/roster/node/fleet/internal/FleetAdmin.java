@@ -18,7 +18,6 @@ import io.roster.node.fleet.internal.query.StoreAudit;
 import io.roster.node.fleet.internal.query.WorkerInspector;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.worker.WorkerType;
 import java.util.List;
@@ -29,14 +28,13 @@ import java.util.concurrent.CompletableFuture;
  * Lets the node and its admin port inspect and repair the workers and their store. Its methods do
  * not wait for a database, unless they say so. Thread-safe.
  *
- * @param refusal completes if this node must stop, because its cluster has another store
+ * @param refusal completes if this node must stop, because it cannot use the store of its cluster
  */
 public record FleetAdmin(
     KeptStates keptStates,
     WorkerInspector inspector,
     WorkerFailures failures,
     TypeWarnings warnings,
-    StandIn standIn,
     CompletableFuture<String> refusal,
     ExportAccess exports,
     StoreAudit audit,
@@ -58,19 +56,12 @@ public record FleetAdmin(
 
   /** Empty unless this node runs workers and the store answers soon. Blocks. */
   public Optional<StoreAudit.Report> auditStore() {
-    return standing() == Standing.WORKING && !standIn.isActive() && store.isUp()
-        ? audit.read()
-        : Optional.empty();
-  }
-
-  /** For exports and imports. Empty while nodes of an earlier version may run the workers. */
-  public Optional<ExportAccess> exportAccess() {
-    return Optional.of(exports).filter(_ -> !standIn.isActive());
+    return standing() == Standing.WORKING && store.isUp() ? audit.read() : Optional.empty();
   }
 
   /** Whether an export has frozen the cluster. */
   public boolean isFrozen() {
-    return exportAccess().filter(ExportAccess::isFrozen).isPresent();
+    return exports.isFrozen();
   }
 
   /** Retries or discards the dead letters of a type. Blocks. */

@@ -55,15 +55,10 @@ final class FleetAssembly {
             delivery.calls,
             delivery.casts,
             delivery.locator);
-    var reader = new StoreReader(base.self.name(), base.store, base.outage, base.standIn);
+    var reader = new StoreReader(base.self.name(), base.store, base.outage);
     stored =
         new StoredWorkers(
-            reader,
-            base.directory,
-            base.placement,
-            delivery.addresses,
-            base.names.table,
-            base.standIn);
+            reader, base.directory, base.placement, delivery.addresses, base.names.table);
     search = new WorkerSearch(reader, base.directory);
     requests = new WorkerStarts(base, delivery, stored);
 
@@ -82,7 +77,7 @@ final class FleetAssembly {
   }
 
   private FleetAdmin newAdmin(StoreReader reader) {
-    var kept = new StoredKeptStates(reader, base.types, base.freeze, base.standIn);
+    var kept = new StoredKeptStates(reader, base.types, base.freeze);
     var inspector =
         new WorkerInspector(
             reader,
@@ -111,7 +106,6 @@ final class FleetAssembly {
         inspector,
         base.failures,
         base.ports.messages().warnings(),
-        base.standIn,
         base.refusal.copy(),
         exports,
         audit,
@@ -125,7 +119,7 @@ final class FleetAssembly {
   /** What the loop does in each tick, in this order. */
   private void tick() {
     var loop = base.loop;
-    if (!base.refusal.isDone() && !base.standIn.isActive()) {
+    if (!base.refusal.isDone() && !base.store.isJoining()) {
       events.peers.tick(loop.nowNanos());
     }
     if (base.memory.isPresent()) {
@@ -133,6 +127,7 @@ final class FleetAssembly {
     }
     base.guestLane.tick();
     base.store.tick();
+    delivery.starts.tick();
     loop.hurryIf(base.node.tick());
     loop.hurryIf(base.names.tick());
     delivery.handlers.tick(loop.nowNanos());

@@ -1,7 +1,6 @@
 package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.wire.FailurePhrases;
@@ -33,7 +32,6 @@ record FleetShutdown(
     once.close();
     base.store.close(drain.isFinal() && base.system.isAlive(supervisor));
     String reason = FailurePhrases.closed(base.self.name());
-    base.standIn.close(new CallFailure.NotSent(reason));
     base.lanes.close();
     base.part.close();
     base.router.refuseWhile(() -> Optional.of(reason));

@@ -5,7 +5,6 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.memory.GuestPartitions;
 import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.health.internal.SickNodes;
@@ -40,10 +39,7 @@ record GuestHost(ShardAssembly base, SickNodes sick) implements GuestPartitions.
   @Override
   public boolean takesPart(NodeId node) {
     Set<Symptom> symptoms = sick.diagnosis().sick().getOrDefault(node.name(), Set.of());
-    return !symptoms.contains(Symptom.NO_LARGE_PACKETS)
-        && metadata(node)
-            .filter(it -> ClusterFeature.STORE_GUESTS.isIn(it.protocols().newest()))
-            .isPresent();
+    return !symptoms.contains(Symptom.NO_LARGE_PACKETS) && metadata(node).isPresent();
   }
 
   @Override

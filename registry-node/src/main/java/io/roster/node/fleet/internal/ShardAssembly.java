@@ -27,6 +27,7 @@ import io.roster.node.fleet.internal.host.report.NameReports;
 import io.roster.node.fleet.internal.host.report.RunningWorkers;
 import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
+import io.roster.node.fleet.internal.host.storage.ConversionMarker;
 import io.roster.node.fleet.internal.host.storage.DatabaseHost;
 import io.roster.node.fleet.internal.host.storage.MemoryClient;
 import io.roster.node.fleet.internal.host.storage.MemoryHost;
@@ -46,22 +47,19 @@ import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.side.DatabaseSide;
 import io.roster.node.fleet.internal.side.MemorySide;
 import io.roster.node.fleet.internal.side.QuorumSide;
+import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
-import io.roster.node.fleet.internal.upgrade.UpgradeHost;
 import io.roster.node.health.internal.SickNodes;
+import io.roster.worker.WorkerType;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/**
- * Creates the lowest parts of a fleet. Only here are the store, the side and the stand-in chosen.
- */
+/** Creates the lowest parts of a fleet. Only here are the store and the side chosen. */
 final class ShardAssembly {
 
   final FleetPorts ports;
@@ -89,8 +87,7 @@ final class ShardAssembly {
   final Router router;
   final ShardNode node;
   final WorkingSide side;
-  final Optional<Upgrade> upgrade;
-  final StandIn standIn;
+  final ConversionMarker conversion;
   final StoreHost store;
   final OutageWatch outage;
   final Freeze freeze;
@@ -150,8 +147,7 @@ final class ShardAssembly {
     router = new Router(self, shards, host);
     node = new ShardNode(directory, placement, shards, router, host);
     side = newSide(node);
-    upgrade = storage.upgrade().map(this::newUpgrade);
-    standIn = upgrade.isPresent() ? upgrade.get() : StandIn.NONE;
+    conversion = new ConversionMarker(self, storage.conversionMarker(), refusal::complete);
     store = newStoreHost();
     BooleanSupplier isDrained = () -> node.isEmpty() && membership.self().metadata().leaving();
     outage = new OutageWatch(store, side, shards, isDrained, loop);
@@ -175,30 +171,13 @@ final class ShardAssembly {
         : new MemorySide(host, ofStore);
   }
 
-  private Upgrade newUpgrade(Upgrade.Setup from) {
-    var host =
-        new UpgradeHost(
-            directory,
-            router,
-            node::onMessage,
-            loop,
-            ports.transport(),
-            ports.names(),
-            memory.orElseThrow(),
-            types,
-            request -> above.delivery.starts.perform(request),
-            refusal::complete);
-    var created = new Upgrade(from, host);
-    storage.partitions().holdWhile(created::isStoreHeld);
-    return created;
-  }
-
   private StoreHost newStoreHost() {
     if (memory.isEmpty()) {
       return new DatabaseHost(
           storage.database().orElseThrow(), lanes, side, node::onGoneBack, loop);
     }
     var file = options.dataDirectory().map(it -> new WorkersFile(it, self.name(), this::isOldId));
+    var seeds = new SeedSearch(options.hasSeeds(), loop.nowNanos());
     return new MemoryHost(
         memory.get(),
         lanes,
@@ -207,15 +186,20 @@ final class ShardAssembly {
         node.declared(),
         loop,
         file,
-        standIn,
+        () -> seeds.isWaiting(ports.membership(), loop.nowNanos()),
+        conversion,
         state -> above.requests.wakeToMerge(state),
         new StoreUse(
             () -> !types.aliases().isEmpty() || !placement.types().isEmpty(),
             () -> names.table.names().findAny().isPresent()));
   }
 
-  private boolean isOldId(String type, ProcessName name, ByteString args) {
-    return upgrade.filter(it -> it.workers.isId(type, name, args)).isPresent();
+  /** Whether an entry that release 1 has saved is an id. This node may lack its type. */
+  private boolean isOldId(String alias, ProcessName name, ByteString args) {
+    WorkerType<?, ?, ?> type = types.get(alias);
+    return type != null
+        ? type.idOf(name).isPresent()
+        : name.value().startsWith(alias + "/") && args.equals(types.codec().noArgs());
   }
 
   boolean seesAllWorkers() {

@@ -31,6 +31,11 @@ import java.util.function.Supplier;
 record ShardHost(ShardAssembly base, Supplier<DeliveryAssembly> delivery)
     implements ShardEnvironment, Router.Host {
   @Override
+  public boolean isJoining() {
+    return base.store.isJoining();
+  }
+
+  @Override
   public NodeId self() {
     return base.self;
   }

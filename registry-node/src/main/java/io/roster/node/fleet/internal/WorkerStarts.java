@@ -11,9 +11,9 @@ import io.roster.node.common.internal.Words;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.cluster.Declarations;
+import io.roster.node.fleet.internal.host.cluster.FleetRequest;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.query.StoredWorkers;
-import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.worker.WorkerType;
@@ -61,11 +61,12 @@ record WorkerStarts(ShardAssembly base, DeliveryAssembly delivery, StoredWorkers
       WorkerType<?, ?, ?> type, ProcessName name, CompletableFuture<WorkerStart> result) {
     Duration timeout = base.options.startTimeout();
     var worker = new Envelopes.Address(delivery.addresses.shardOf(type.alias(), name), name, "");
+    CompletableFuture<Boolean> isKnown =
+        base.store.isJoining()
+            ? CompletableFuture.completedFuture(false)
+            : base.lanes.ask(store -> store.exists(type.alias(), name));
     var _ =
-        base.standIn
-            .listing()
-            .map(it -> CompletableFuture.completedFuture(it.find(name).isPresent()))
-            .orElseGet(() -> base.lanes.ask(store -> store.exists(type.alias(), name)))
+        isKnown
             .thenCompose(
                 exists ->
                     exists

@@ -1,7 +1,9 @@
 package io.roster.node.hazelcast.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
+import io.roster.net.wire.ClusterFeature;
 import java.util.Comparator;
 import java.util.List;
 
@@ -23,6 +25,9 @@ public enum Founding {
   OTHER_VERSION;
 
   public static Founding decide(NodeId self, HazelcastVersion version, List<Member> members) {
+    if (!oldMembers(members).isEmpty()) {
+      return WAIT;
+    }
     var up = members.stream().filter(Member::isUp).toList();
     var joined =
         up.stream()
@@ -38,6 +43,16 @@ public enum Founding {
         .min(Comparator.naturalOrder())
         .map(first -> first.equals(self) ? FOUND : WAIT)
         .orElse(OFFER);
+  }
+
+  /** The nodes that run a member with which this release must not share a cluster. */
+  public static List<NodeName> oldMembers(List<Member> members) {
+    return members.stream()
+        .filter(member -> member.isUp() && member.metadata().arbiterReady())
+        .filter(member -> member.metadata().protocols().newest() < ClusterFeature.OLDEST)
+        .map(member -> member.id().name())
+        .sorted()
+        .toList();
   }
 
   /**

@@ -15,28 +15,20 @@ import com.hazelcast.internal.networking.nio.NioNetworking;
 import com.hazelcast.internal.networking.nio.NioThread;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.partition.operation.HasOngoingMigration;
-import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.tcp.TcpServer;
-import com.hazelcast.map.impl.MapEntries;
-import com.hazelcast.map.impl.MapService;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.impl.operationservice.impl.InvocationFuture;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.hazelcast.internal.detour.DetourNetworking;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -50,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Access to the internal API of Hazelcast 5.7.0. Identifies members by node id, because their UUIDs
  * change with every merge.
  *
- * <p>{@code HazelcastSplitIT} and {@code HazelcastRecordStoreIT} fail if another version behaves
+ * <p>{@code HazelcastSplitIT} and {@code HazelcastWritesIT} fail if another version behaves
  * differently.
  */
 public record HazelcastInternals(HazelcastInstance instance) {
@@ -140,30 +132,8 @@ public record HazelcastInternals(HazelcastInstance instance) {
     }
   }
 
-  int partition(String key) {
+  public int partition(String key) {
     return engine().getPartitionService().getPartitionId(key);
-  }
-
-  /**
-   * Runs a batch on entries of one partition, in one message to each replica. Hazelcast's own way
-   * for several keys sends one more message to each member and is about ten times slower.
-   *
-   * @return the answers by key
-   */
-  CompletionStage<Map<String, byte[]>> run(String map, int partition, Batch<?, ?, ?> batch) {
-    var engine = engine();
-    var serialization = engine.getSerializationService();
-    Set<Data> keys = HashSet.newHashSet(batch.keys().size());
-    batch.keys().forEach(key -> keys.add(serialization.toData(key)));
-    var operation = new ReplicatedBatch(map, keys, batch);
-    InvocationFuture<MapEntries> future = invoke(MapService.SERVICE_NAME, operation, partition);
-    return future.thenApplyAsync(
-        entries -> {
-          Map<String, byte[]> answers = new HashMap<>();
-          entries.putAllToMap(serialization, answers);
-          return answers;
-        },
-        Runnable::run);
   }
 
   public <T> InvocationFuture<T> invoke(String service, Operation operation, int partition) {
@@ -361,10 +331,15 @@ public record HazelcastInternals(HazelcastInstance instance) {
         .toList();
   }
 
-  /** Whether all of Hazelcast's members support the feature. */
-  public boolean doAllHave(ClusterFeature feature) {
-    return instance.getCluster().getMembers().stream()
-        .allMatch(member -> feature.isIn(MemberAttributes.versionOf(member.getAttributes())));
+  /** Throws {@link IllegalStateException} if a member's release is too old for this one. */
+  public void requireNoOldMember() {
+    for (Member member : instance.getCluster().getMembers()) {
+      Optional<String> refusal = MemberAttributes.refusal(member.getAttributes());
+      if (refusal.isPresent()) {
+        throw new IllegalStateException(
+            "cannot join the member at " + member.getAddress() + ": " + refusal.get());
+      }
+    }
   }
 
   public Node node() {

@@ -4,17 +4,17 @@ import com.google.common.primitives.Ints;
 import io.roster.core.identity.NodeId;
 import io.roster.net.wire.ClusterFeature;
 import java.util.Map;
+import java.util.Optional;
 
 /** The keys under which a member tells the others who it is and what it can do. */
 public final class MemberAttributes {
   /** The member attribute that holds the node id. */
   public static final String NODE = "roster.node";
 
-  /** The bytes that a member can spare for the states of workers. Members of release 1 lack it. */
+  /** The bytes that a member can spare for the states of workers. */
   public static final String SHARDS = "roster.shards";
 
   private static final String VERSION = "roster.version";
-  private static final String FLOOR = "roster.floor";
 
   private MemberAttributes() {}
 
@@ -26,28 +26,16 @@ public final class MemberAttributes {
         SHARDS,
         String.valueOf(shardBytes),
         VERSION,
-        String.valueOf(ClusterFeature.NEWEST),
-        // Members of releases 1 to 6 do not read the version, and look for these instead.
-        FLOOR,
-        "true",
-        "roster.replicates",
-        "true",
-        "roster.name-writes",
-        "true",
-        "roster.ranges",
-        "true");
+        String.valueOf(ClusterFeature.NEWEST));
   }
 
-  /** A member of releases 1 to 6 states no version, and gets the lowest that its keys prove. */
-  static int versionOf(Map<String, String> attributes) {
-    Integer stated = Ints.tryParse(attributes.getOrDefault(VERSION, ""));
-    if (stated != null) {
-      return stated;
-    } else if (attributes.containsKey(FLOOR)) {
-      return ClusterFeature.TOMBSTONE_FLOOR.since();
-    }
-    return attributes.containsKey(SHARDS)
-        ? ClusterFeature.SHARDED_MEMORY_STORE.since()
-        : ClusterFeature.OLDEST;
+  /** Why no cluster may have both this member and one of this build, if that is so. */
+  public static Optional<String> refusal(Map<String, String> attributes) {
+    Integer version = Ints.tryParse(attributes.getOrDefault(VERSION, ""));
+    return version != null && version >= ClusterFeature.OLDEST
+        ? Optional.empty()
+        : Optional.of(
+            "expected cluster version %d or newer, got: %s; upgrade that node to release 7 first"
+                .formatted(ClusterFeature.OLDEST, version == null ? "none" : version));
   }
 }

@@ -98,11 +98,11 @@ final class MemberContext extends DefaultNodeContext {
       this.members = members;
     }
 
-    /** Logs the reason, because a node of an older release announces no version. */
+    /** Logs the reasons, because Hazelcast's own log is off. */
     @Override
     public void validateJoinRequest(JoinMessage request) {
-      if (request instanceof JoinRequest join && !members.admits(join.getAttributes())) {
-        throw new IllegalStateException("expected a newer version of Roster, got: an older one");
+      if (request instanceof JoinRequest join) {
+        members.checkJoin(join.getAddress().getHost(), join.getAttributes());
       }
       try {
         super.validateJoinRequest(request);

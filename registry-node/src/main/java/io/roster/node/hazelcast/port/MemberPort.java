@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -37,19 +37,25 @@ public final class MemberPort {
   private final NodeName self;
   private final MemberHandshake handshake;
   private final Ticker ticker;
+  private final Function<Map<String, String>, Optional<String>> joinRefusal;
   private final RefusalLog refusals = new RefusalLog();
 
   /** Authenticated sockets that Hazelcast has not initialized yet. */
   private final Map<Socket, Optional<TlsSession>> authenticated =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  private volatile @Nullable String requiredAttribute;
   private volatile Predicate<Address> hears = _ -> true;
 
-  public MemberPort(NodeName self, MemberSecurity security, Ticker ticker) {
+  /** {@code joinRefusal} says why a member with these attributes must not join. */
+  public MemberPort(
+      NodeName self,
+      MemberSecurity security,
+      Ticker ticker,
+      Function<Map<String, String>, Optional<String>> joinRefusal) {
     this.self = self;
     this.handshake = new MemberHandshake(security);
     this.ticker = ticker;
+    this.joinRefusal = joinRefusal;
   }
 
   /**
@@ -73,11 +79,6 @@ public final class MemberPort {
     return PrivateMember.start(config, new MemberContext(this));
   }
 
-  /** From now on, a member without this attribute cannot join. */
-  public void requireAttribute(String name) {
-    requiredAttribute = name;
-  }
-
   /**
    * Discards the packets of the senders that fail the test. It must not block.
    *
@@ -91,9 +92,13 @@ public final class MemberPort {
     return hears.test(sender);
   }
 
-  boolean admits(Map<String, String> attributes) {
-    String required = requiredAttribute;
-    return required == null || attributes.containsKey(required);
+  /** Logs a refusal, and throws it as an {@link IllegalStateException}. */
+  void checkJoin(String peer, Map<String, String> attributes) {
+    Optional<String> reason = joinRefusal.apply(attributes);
+    if (reason.isPresent()) {
+      refused(peer, PeerRefusedException.of(reason.get()));
+      throw new IllegalStateException(reason.get());
+    }
   }
 
   /** Logs a summary of refused connections. Call it periodically. */

@@ -1,6 +1,6 @@
 package io.roster.node.internal.arbiter;
 
-import static io.roster.net.wire.ReleasedPeers.MEMORY_STORE_ROLE;
+import static io.roster.net.membership.NodeMetadata.MEMORY_STORE_ROLE;
 
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -116,15 +115,11 @@ public final class Arbiter implements StoreDemand, AutoCloseable {
 
   /** Whether names or workers depend on Hazelcast at this moment. */
   public boolean isNeeded() {
-    return demand() == MemberDemand.NEEDED;
+    return MemberDemand.exists(stage, hasDatabase, keepsWorkers, membership.members());
   }
 
   public boolean decidesNames() {
     return stage == HandoverStage.DEFAULT_MODE;
-  }
-
-  private MemberDemand demand() {
-    return MemberDemand.of(stage, hasDatabase, keepsWorkers, membership.members());
   }
 
   /** Before the move to the log, a node cannot know that its cluster has no workers. */
@@ -159,7 +154,7 @@ public final class Arbiter implements StoreDemand, AutoCloseable {
     if (isWanted) {
       return;
     }
-    if (demand() != MemberDemand.NONE) {
+    if (isNeeded()) {
       isWanted = true;
       threads.newThread(this::keepStarting).start();
     } else if (stage == HandoverStage.ON_LOG) {
@@ -216,13 +211,6 @@ public final class Arbiter implements StoreDemand, AutoCloseable {
   @Override
   public boolean isStarted() {
     return started.isDone();
-  }
-
-  @Override
-  public void awaitStart() throws InterruptedException {
-    var latch = new CountDownLatch(1);
-    whenStarted(_ -> latch.countDown());
-    latch.await();
   }
 
   /** See {@link HazelcastArbiter#leave}. */

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -28,6 +29,7 @@ import io.roster.net.nodes.Nodes;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.ClusterFeature;
@@ -35,6 +37,7 @@ import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.host.storage.ConversionMarker;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
@@ -91,6 +94,9 @@ final class FleetCluster implements AutoCloseable {
   private final LoopbackNetwork network = new LoopbackNetwork();
   volatile boolean isStoreRebalancing;
   volatile long storeBytesMax = Long.MAX_VALUE;
+
+  /** For the nodes that start next. */
+  Optional<ConversionMarker.Source> conversionMarker = Optional.empty();
 
   /** Whether gossip sees the nodes of the other side. */
   private volatile boolean isReconnected;
@@ -338,6 +344,8 @@ final class FleetCluster implements AutoCloseable {
     private volatile boolean isUp = true;
 
     /** Guarded by {@link #sides}. */
+    private final Transport transport;
+
     private int merges;
 
     /** Its stale copies while it is excluded. Guarded by {@link #sides}. */
@@ -355,8 +363,7 @@ final class FleetCluster implements AutoCloseable {
       processes = ProcessSystem.builder(id).build();
       codec = new MessageCodec(types, processes);
       SignalGateway.of(processes).connect(new Router());
-      var transport =
-          network.join(id, task -> later(inbox, task), frame -> loses.test(this, frame));
+      transport = network.join(id, task -> later(inbox, task), frame -> loses.test(this, frame));
       var membership = new Gossip();
       names =
           NamesCluster.startNames(
@@ -383,9 +390,13 @@ final class FleetCluster implements AutoCloseable {
                   Optional.empty(),
                   new SharedPartitions(this),
                   _ -> Thread::startVirtualThread,
-                  Optional.empty()),
+                  conversionMarker),
               options);
       transport.onLinks(Transport.LinkListener.of(_ -> {}, SignalGateway.of(processes)::nodeDown));
+    }
+
+    void sendFleetFrame(Node to, ByteString payload) {
+      var _ = transport.send(to.id.name(), Lane.control(), new Frame(Feature.FLEET, payload));
     }
 
     /** The store on this node's side. */

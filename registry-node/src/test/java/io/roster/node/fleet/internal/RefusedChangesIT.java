@@ -118,12 +118,12 @@ final class RefusedChangesIT {
     cluster.awaitWorking();
     cluster.cut(b);
     cluster.reconnect();
-    ExportAccess access = a.fleet.admin().exportAccess().orElseThrow();
+    ExportAccess access = a.fleet.admin().exports();
 
     var _ = access.setFrozen(true);
     var agreement = new FutureTask<>(access::awaitAgreement);
     Thread.startVirtualThread(agreement);
-    await().atMost(TIMEOUT).until(b.fleet.admin().exportAccess().orElseThrow()::isFrozen);
+    await().atMost(TIMEOUT).until(b.fleet.admin().exports()::isFrozen);
     var ticks = new CountDownLatch(20);
     cluster.onTick = ticks::countDown;
     ticks.await();

@@ -15,7 +15,6 @@ import io.roster.net.membership.internal.crypto.GossipKey;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.Rejection;
 import io.roster.net.membership.wire.StreamMessage;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.proto.gossip.State;
 import java.io.IOException;
 import java.net.BindException;
@@ -247,7 +246,7 @@ class MembershipIT {
 
   private static NodeMetadata withMemoryStore(String role) {
     return NodeMetadata.PLAIN.withRoles(
-        new TreeSet<>(Set.of(role, ReleasedPeers.MEMORY_STORE_ROLE)));
+        new TreeSet<>(Set.of(role, NodeMetadata.MEMORY_STORE_ROLE)));
   }
 
   @Test

@@ -11,8 +11,8 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessInfo;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.internal.udp.GossipPulse;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView;
 import io.roster.node.admin.picture.ClusterPicture;
@@ -222,9 +222,7 @@ public record LiveView(
         metadata.arbiterReady(),
         metadata.leaving(),
         metadata.weight(),
-        metadata.roles().stream()
-            .filter(it -> !it.equals(ReleasedPeers.MEMORY_STORE_ROLE))
-            .toList(),
+        metadata.roles().stream().filter(it -> !it.equals(NodeMetadata.MEMORY_STORE_ROLE)).toList(),
         metadata.protocols().oldest(),
         metadata.protocols().newest(),
         commit.hash(),

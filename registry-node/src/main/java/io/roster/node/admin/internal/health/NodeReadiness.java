@@ -112,7 +112,7 @@ public final class NodeReadiness {
     var arbiter = parts.arbiter();
     var fleet = parts.fleet().admin();
     // Until the node has moved to the log, another check names the cause.
-    if (!fleet.standIn().isReady() && (arbiter.isStarted() || arbiter.wasDormant())) {
+    if (fleet.store().isJoining() && (arbiter.isStarted() || arbiter.wasDormant())) {
       return Optional.of("has not yet found the workers of its cluster");
     }
     // The first node with workers makes the others start Hazelcast, and its calls need them.

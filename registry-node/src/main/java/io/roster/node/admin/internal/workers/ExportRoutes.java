@@ -18,6 +18,7 @@ import io.roster.node.fleet.internal.export.Exporter;
 import io.roster.node.fleet.internal.export.Importer;
 import io.roster.node.fleet.internal.export.wire.BadExportException;
 import io.roster.node.fleet.internal.host.limit.NameFilter;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.NodeParts;
@@ -164,16 +165,13 @@ public final class ExportRoutes {
     return Map.of("frozen", isOn, "wasFrozen", wasFrozen, "unreached", unreached);
   }
 
-  /** A node that has just started may still be finding out whether there is an upgrade. */
+  /** Waits for a node that has just started. */
   private ExportAccess access() throws InterruptedException {
-    parts.fleet().admin().store().require();
-    var _ =
-        Waits.poll(() -> parts.fleet().admin().exportAccess().isPresent(), START_POLL, START_WAIT);
-    return parts
-        .fleet()
-        .admin()
-        .exportAccess()
-        .orElseThrow(() -> new IllegalStateException("the cluster's upgrade is not complete"));
+    var admin = parts.fleet().admin();
+    admin.store().require();
+    checkState(
+        Waits.poll(() -> !admin.store().isJoining(), START_POLL, START_WAIT), StoreHost.JOINING);
+    return admin.exports();
   }
 
   private static boolean isSet(Request request, String name) {

@@ -245,8 +245,7 @@ public final class AdminCommands {
       description = {
         "Ends an upgrade, after which nodes of earlier versions are refused for good.",
         "It raises the version of the voters' log.",
-        "In an upgrade from release 1, it lets the new nodes take over the workers, after an old node has failed instead of leaving.",
-        "The failed nodes must be stopped for good. Exits with 1 if an old node is up, or a voter is missing."
+        "Exits with 1 if an old node is up, or a voter is missing."
       })
   static int finishUpgrade(
       @Mixin AdminConsole admin,
@@ -269,9 +268,7 @@ public final class AdminCommands {
               + reply.get("version")
               + "; nodes of earlier versions are refused");
     }
-    return lines.isEmpty()
-        ? "the new nodes take over; 'doctor' shows the progress"
-        : String.join(System.lineSeparator(), lines);
+    return String.join(System.lineSeparator(), lines);
   }
 
   @Command(

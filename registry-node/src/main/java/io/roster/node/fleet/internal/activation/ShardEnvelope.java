@@ -51,10 +51,7 @@ public interface ShardEnvelope {
    */
   boolean transmit(Ownership ownership);
 
-  /**
-   * Puts a message into the mailbox of a process, or answers a wake or a stop. Only during an
-   * upgrade is the process on another node.
-   */
+  /** Puts a message into the mailbox of a local process, or answers a wake or a stop. */
   void deliver(Pid process);
 
   /** Returns it to the router of its sender, because {@code ownership} takes no more messages. */

@@ -13,7 +13,6 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -87,23 +86,19 @@ public final class ShardLinks {
     toSelf.accept(notice);
   }
 
-  /**
-   * Returns whether it is on its way. A node of an earlier version gets nothing, and reads the
-   * store itself.
-   */
+  /** Returns whether it is on its way. */
   public boolean offer(NodeId to, ShardTraffic.DueIds due) {
     if (to.equals(self)) {
       toSelf.accept(due);
       return true;
     }
-    return ClusterFeature.DUE_WORKERS.isIn(transport.protocol(to.name()))
-        && offer(to, Lane.data(0), due) instanceof Sent.Queued;
+    return offer(to, Lane.data(0), due) instanceof Sent.Queued;
   }
 
   /** Sends a frame that may be refused. */
   public Sent offer(NodeId to, Lane lane, ShardTraffic traffic) {
     return transport.isLinked(to)
-        ? transport.send(to.name(), lane, frame(to, traffic))
+        ? transport.send(to.name(), lane, frame(traffic))
         : new Sent.NotConnected();
   }
 
@@ -117,12 +112,12 @@ public final class ShardLinks {
           default -> Lane.control();
         };
     return transport.isLinked(to)
-        ? transport.sendOrBreak(to.name(), lane, frame(to, traffic))
+        ? transport.sendOrBreak(to.name(), lane, frame(traffic))
         : new Sent.NotConnected();
   }
 
-  private Frame frame(NodeId to, ShardTraffic traffic) {
-    return new Frame(Feature.FLEET, ShardWire.encodeFor(transport.protocol(to.name()), traffic));
+  private static Frame frame(ShardTraffic traffic) {
+    return new Frame(Feature.FLEET, ShardWire.encode(traffic));
   }
 
   public void broadcast(FleetMessage message) {

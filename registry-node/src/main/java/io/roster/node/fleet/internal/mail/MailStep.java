@@ -111,7 +111,10 @@ public final class MailStep {
     return cause;
   }
 
-  /** For a tick, or a send of an earlier release, whose number is a time in microseconds. */
+  /**
+   * For a tick, or a send that an earlier release has stored, whose number is a time in
+   * microseconds.
+   */
   private Cause storedRoot() {
     UUID id = messageId().orElseThrow();
     long millis = dueTime().map(Instant::toEpochMilli).orElse(id.getLeastSignificantBits() / 1_000);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * delays other messages, whose senders repeat them with a later stamp.
  *
  * <p>A receipt that never expires names a <i>life</i> of the worker, which ends with its deletion.
- * It has this form because nodes of earlier releases keep it. A merge can leave more than one.
+ * Stored states have it in this form. A merge can leave more than one.
  *
  * @param boundMillis no attempt with this stamp or an earlier one is accepted
  */

@@ -74,9 +74,6 @@ public final class Census {
     }
   }
 
-  /** The end of a declared worker, at a time in milliseconds since 1970. */
-  public record Stop(ProcessName worker, String type, long generation, long millis) {}
-
   private record Listing(long hash, List<MemoryFact> facts) {}
 
   private final MemoryPartitions partitions;
@@ -244,20 +241,6 @@ public final class Census {
       requests.add(new Request(Keys.partition(new ProcessName(worker.getName())), command.build()));
     }
     var _ = call(requests);
-  }
-
-  /** Records that these workers have been stopped, so that no saved declaration revives them. */
-  public void markStopped(List<Stop> stops) throws StoreException {
-    revive(Lists.transform(stops, Census::write), Optional.empty());
-  }
-
-  private static MemoryDeclaration write(Stop stop) {
-    return MemoryDeclaration.newBuilder()
-        .setName(stop.worker.value())
-        .setType(stop.type)
-        .setGeneration(stop.generation)
-        .setStoppedMillis(Math.max(1, stop.millis))
-        .build();
   }
 
   /** Records what an earlier store has had. The latest count wins. */

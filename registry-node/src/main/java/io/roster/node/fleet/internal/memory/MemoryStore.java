@@ -281,16 +281,7 @@ public final class MemoryStore implements WorkerStore {
 
   @Override
   public List<Imported.Result> insert(List<Imported> workers) throws StoreException {
-    return insert(workers, census.isFull());
-  }
-
-  /** Like {@link #insert}, also if the store is full: these states are in the heap already. */
-  public List<Imported.Result> adopt(List<Imported> workers) throws StoreException {
-    return insert(workers, false);
-  }
-
-  private List<Imported.Result> insert(List<Imported> workers, boolean isFull)
-      throws StoreException {
+    boolean isFull = census.isFull();
     var requests = new ArrayList<Request>();
     long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     for (Imported worker : workers) {

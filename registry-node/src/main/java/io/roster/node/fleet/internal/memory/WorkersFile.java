@@ -36,7 +36,7 @@ public final class WorkersFile {
   /** The first word of the file of counts. */
   private static final String FORMAT = "1";
 
-  /** Finds the ids that an old node has saved because it lacked their type. */
+  /** Finds the ids that a node of release 1 has saved because it lacked their type. */
   @FunctionalInterface
   public interface Ids {
     boolean isId(String type, ProcessName name, ByteString args);

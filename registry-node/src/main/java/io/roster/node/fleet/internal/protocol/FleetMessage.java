@@ -8,17 +8,15 @@ import java.util.List;
 /** A message between the fleets of two nodes. Any message can be lost or duplicated. */
 public sealed interface FleetMessage {
 
-  /** A worker's handler, process or start has failed. */
-  record Failed(ProcessName name, String reason, Kind kind) implements FleetMessage {
-    public enum Kind {
-      /** The worker restarts at once. */
-      RESTARTS,
-      /** The next start is delayed, so senders must not wait for it. */
-      CANNOT_START,
-      /** An old node's answer to a sender during that delay. It is no further failure. */
-      STILL_CANNOT_START
-    }
-  }
+  /**
+   * A worker's handler, process or start has failed.
+   *
+   * @param cannotStart whether its next start is delayed. Otherwise it restarts at once
+   */
+  record Failed(ProcessName name, String reason, boolean cannotStart) implements FleetMessage {}
+
+  /** The sender runs release 7, and follows a conversion of the workers of release 1. */
+  record Converting() implements FleetMessage {}
 
   /** The sender keeps its workers in the database with this id. */
   record Store(String id) implements FleetMessage {}

@@ -3,7 +3,6 @@ package io.roster.node.fleet.internal.query;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.util.Optional;
@@ -15,20 +14,18 @@ public final class StoreReader {
   private final NodeName self;
   private final StoreHost source;
   private final OutageWatch watch;
-  private final StandIn standIn;
 
   /** Readers leave the other connections to the workers. */
   private final Semaphore readers = new Semaphore(1, true);
 
-  public StoreReader(NodeName self, StoreHost source, OutageWatch watch, StandIn standIn) {
+  public StoreReader(NodeName self, StoreHost source, OutageWatch watch) {
     this.self = self;
     this.source = source;
     this.watch = watch;
-    this.standIn = standIn;
   }
 
   boolean isUp() {
-    return !standIn.isActive() && source.isUp();
+    return source.isUp();
   }
 
   /**
@@ -37,11 +34,16 @@ public final class StoreReader {
    * @param none the result of an empty store
    */
   <T> T find(StoreClient.Query<T> query, T none) {
-    if (!standIn.isActive() && source.isDormant()) {
+    if (!source.isJoining() && source.isDormant()) {
       return none;
     }
     return read(store -> Optional.of(query.on(store)), Optional.<T>empty())
         .orElseThrow(() -> new IllegalStateException("node " + self + " has not joined the store"));
+  }
+
+  /** Like {@link #read}, but a node that is joining returns {@code unknown}. */
+  <T> T readIfJoined(StoreClient.Query<T> query, T unknown) {
+    return source.isJoining() ? unknown : read(query, unknown);
   }
 
   /** Runs an operator's change under the rules of a read. Returns whether it has had an effect. */
@@ -55,9 +57,8 @@ public final class StoreReader {
    * @param unknown see {@link StoreHost#read}
    */
   <T> T read(StoreClient.Query<T> query, T unknown) {
-    Optional<String> obstacle = standIn.obstacle();
-    if (obstacle.isPresent()) {
-      throw new IllegalStateException("cannot read the store yet: " + obstacle.get());
+    if (source.isJoining()) {
+      throw new IllegalStateException("cannot read the store yet: " + StoreHost.JOINING);
     }
     boolean wasInterrupted = Thread.interrupted();
     readers.acquireUninterruptibly();

@@ -6,7 +6,6 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.limit.Freeze;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.worker.WorkerType;
@@ -15,18 +14,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** The states that a split has set aside, read from the store. Thread-safe. */
-public record StoredKeptStates(
-    StoreReader reader, WorkerTypes types, Freeze freeze, StandIn standIn) implements KeptStates {
+public record StoredKeptStates(StoreReader reader, WorkerTypes types, Freeze freeze)
+    implements KeptStates {
 
   private static final int KEPT_MAX = 10_000;
 
   @Override
   public List<KeptState> list() {
-    return standIn
-        .listing()
-        .map(StandIn.Listing::kept)
-        .orElseGet(() -> reader.read(store -> store.kept(KEPT_MAX), List.of()))
-        .stream()
+    return reader.readIfJoined(store -> store.kept(KEPT_MAX), List.<Kept.Summary>of()).stream()
         .map(
             it ->
                 new KeptState(

@@ -8,7 +8,6 @@ import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -27,26 +26,18 @@ public record StoredWorkers(
     Directory directory,
     Placement placement,
     ShardAddresses addresses,
-    WorkerNames names,
-    StandIn standIn) {
+    WorkerNames names) {
 
   public boolean isDesired(ProcessName name) {
-    Optional<StandIn.Listing> listing = standIn.listing();
-    if (listing.isPresent()) {
-      return listing.get().find(name).isPresent();
-    }
     ShardId shard = addresses.shardOf(name).orElse(null);
     return shard != null
         && (shard.isDeclared()
             || names.whereis(name).isPresent()
-            || reader.read(store -> store.exists(shard.name(), name), false));
+            || reader.readIfJoined(store -> store.exists(shard.name(), name), false));
   }
 
   public Optional<NodeName> placeOf(ProcessName name) {
-    return standIn
-        .listing()
-        .map(it -> it.find(name).flatMap(WorkerView::belongsOn))
-        .orElseGet(() -> addresses.shardOf(name).flatMap(this::placeOf));
+    return addresses.shardOf(name).flatMap(this::placeOf);
   }
 
   private Optional<NodeName> placeOf(ShardId shard) {
@@ -68,8 +59,7 @@ public record StoredWorkers(
   public List<WorkerView> page(String after, int limit) {
     WorkerSearch.checkLimit(limit);
     var page = new TreeMap<String, WorkerView>(WorkerSearch.BY_BYTES);
-    Map<String, Long> counts =
-        standIn.isActive() ? Map.of() : reader.read(WorkerStore::counts, Map.of());
+    Map<String, Long> counts = reader.readIfJoined(WorkerStore::counts, Map.of());
     for (String type : counts.keySet()) {
       for (var row : living(type, after, limit)) {
         page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
@@ -118,12 +108,7 @@ public record StoredWorkers(
     return all;
   }
 
-  /** Behind a stand-in, these are all workers. */
   private Stream<WorkerView> declared() {
-    Optional<StandIn.Listing> listing = standIn.listing();
-    if (listing.isPresent()) {
-      return listing.get().all().stream();
-    }
     return directory.all().stream()
         .filter(ownership -> ownership.shard().isDeclared())
         .map(

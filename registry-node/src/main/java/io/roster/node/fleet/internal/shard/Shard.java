@@ -152,7 +152,7 @@ public final class Shard implements ShardPort {
   }
 
   /** Fails an envelope that expects another type than its worker has. Returns whether it did. */
-  public static boolean failIfOtherType(ShardEnvelope envelope, String type) {
+  private static boolean failIfOtherType(ShardEnvelope envelope, String type) {
     if (envelope.type().isEmpty() || envelope.type().equals(type)) {
       return false;
     }

@@ -60,7 +60,7 @@ public final class ShardNode implements WorkingSide.Host {
     lifecycle = new ShardLifecycle(shards, directory, sync, requests, host, this::handovers);
     handovers = new Handovers(placement, shards, sync, lifecycle, host);
     balancer = new ShardBalancer(placement, directory, shards, sync, lifecycle, handovers, host);
-    router.refuseWhile(() -> host.side().cutOff());
+    router.refuseWhile(() -> host.side().cutOff().filter(_ -> !host.isJoining()));
   }
 
   private ShardLifecycle lifecycle() {

@@ -10,7 +10,6 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Roll;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
@@ -106,7 +105,8 @@ final class Witness {
         Hashing.murmur3_32_fixed()
             .hashString(voters.stream().map(NodeName::value).sorted().collect(joining(",")), UTF_8)
             .asInt();
-    votersTag = ReleasedPeers.votersAsNode(hash);
+    // A node's row has no column for the hash of its voters, so it lists that as a node.
+    votersTag = new NodeId(new NodeName("voters"), 1 + Integer.toUnsignedLong(hash));
     rollNanos = nowNanos;
   }
 

@@ -24,6 +24,4 @@ public interface StoreDemand {
   default boolean isStarted() {
     return true;
   }
-
-  default void awaitStart() throws InterruptedException {}
 }

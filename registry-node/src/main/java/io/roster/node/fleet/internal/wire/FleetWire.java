@@ -10,9 +10,7 @@ import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.protocol.CallCycle;
 import io.roster.node.fleet.internal.protocol.CallCycle.Hop;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
-import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.proto.fleet.FleetFrame;
-import io.roster.proto.fleet.FleetWake;
 import java.util.ArrayList;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,16 +22,16 @@ public final class FleetWire {
   public static ByteString encode(FleetMessage message) {
     var frame = FleetFrame.newBuilder();
     switch (message) {
-      case FleetMessage.Failed(var name, var reason, var kind) ->
-          notice(frame)
+      case FleetMessage.Failed(var name, var reason, boolean cannotStart) ->
+          frame
               .getFailureBuilder()
               .setName(name.value())
               .setReason(reason)
-              .setCannotStart(kind != Kind.RESTARTS)
-              .setRepeated(kind == Kind.STILL_CANNOT_START);
-      case FleetMessage.Store(String id) -> notice(frame).setStore(id);
+              .setCannotStart(cannotStart);
+      case FleetMessage.Converting _ -> frame.getDigestBuilder();
+      case FleetMessage.Store(String id) -> frame.setStore(id);
       case FleetMessage.Probe(var to, var hops) -> {
-        var out = notice(frame).getProbeBuilder().setTo(toProto(to));
+        var out = frame.getProbeBuilder().setTo(toProto(to));
         for (Hop hop : hops) {
           out.addHopsBuilder()
               .setWorker(hop.worker().value())
@@ -42,7 +40,7 @@ public final class FleetWire {
         }
       }
       case FleetMessage.CallFailed(var call, var reason, boolean mayHaveRun) ->
-          notice(frame)
+          frame
               .getCallFailureBuilder()
               .setCall(toProto(call))
               .setReason(reason)
@@ -51,12 +49,7 @@ public final class FleetWire {
     return frame.build().toByteString();
   }
 
-  /** A node that does not know the notice sees an empty wake, instead of an invalid frame. */
-  private static FleetFrame.Builder notice(FleetFrame.Builder frame) {
-    return frame.setWake(FleetWake.getDefaultInstance());
-  }
-
-  /** Empty for the frames that only old nodes use. */
+  /** Empty for a frame without a message that this node knows. */
   public static Optional<FleetMessage> decode(ByteString payload) throws WireException {
     try {
       return Optional.ofNullable(decode(FleetFrame.parseFrom(payload)));
@@ -69,11 +62,8 @@ public final class FleetWire {
     return switch (frame.getNoticeCase()) {
       case FAILURE -> {
         var failure = frame.getFailure();
-        Kind delayed = failure.getRepeated() ? Kind.STILL_CANNOT_START : Kind.CANNOT_START;
         yield new FleetMessage.Failed(
-            processName(failure.getName()),
-            failure.getReason(),
-            failure.getCannotStart() ? delayed : Kind.RESTARTS);
+            processName(failure.getName()), failure.getReason(), failure.getCannotStart());
       }
       case STORE -> new FleetMessage.Store(frame.getStore());
       case PROBE -> {
@@ -94,7 +84,7 @@ public final class FleetWire {
         yield new FleetMessage.CallFailed(
             fromProto(failure.getCall()), failure.getReason(), failure.getMayHaveRun());
       }
-      case NOTICE_NOT_SET -> null;
+      case NOTICE_NOT_SET -> frame.hasDigest() ? new FleetMessage.Converting() : null;
     };
   }
 }

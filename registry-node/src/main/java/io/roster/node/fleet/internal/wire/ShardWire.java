@@ -9,9 +9,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.IdentityWire;
-import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
@@ -45,23 +43,6 @@ import org.jspecify.annotations.Nullable;
 public final class ShardWire {
 
   private ShardWire() {}
-
-  /** Encodes it for a peer with this link protocol. */
-  public static ByteString encodeFor(int protocol, ShardTraffic traffic) {
-    return encode(
-        traffic instanceof Letter it
-                && it.kind() == ShardEnvelope.Kind.FIND
-                && !ClusterFeature.FIND_WORKER.isIn(protocol)
-            ? new Letter(
-                it.shard(),
-                it.term(),
-                it.worker(),
-                ShardEnvelope.Kind.WAKE,
-                ReleasedPeers.FIND_TYPE,
-                it.call(),
-                it.contents())
-            : traffic);
-  }
 
   public static ByteString encode(ShardTraffic message) {
     var frame = ShardFrame.newBuilder();

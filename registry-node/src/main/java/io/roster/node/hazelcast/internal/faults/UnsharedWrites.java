@@ -1,7 +1,5 @@
 package io.roster.node.hazelcast.internal.faults;
 
-import static io.roster.net.wire.ReleasedPeers.UNSHARED_WRITES_ROLE;
-
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import java.util.Collections;
@@ -15,6 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * others let it merge once more. Thread-safe.
  */
 public final class UnsharedWrites {
+
+  /** The role by which a node gossips that it has such writes. */
+  private static final String UNSHARED_WRITES_ROLE = "roster:last-copies";
 
   private static final int SHARED = Integer.MAX_VALUE;
 

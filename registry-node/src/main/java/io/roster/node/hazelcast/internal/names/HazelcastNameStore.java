@@ -7,11 +7,10 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.map.impl.proxy.MapProxyImpl;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
-import io.roster.node.hazelcast.internal.MapBatches;
-import io.roster.node.hazelcast.internal.MapSchema;
-import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.node.hazelcast.internal.PartitionBatches;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
@@ -35,23 +34,6 @@ import org.slf4j.Logger;
 
 /** Decides between claims to a name, on the member that owns the name's entry in a map. */
 public final class HazelcastNameStore implements NameStore {
-  public static final MapSchema<StoredName, StoreOperation, StoreAnswer> SCHEMA =
-      new MapSchema<>(
-          TypeIds.NAME_BATCH,
-          new MapSchema.Codec<>(StoreCodec::encode, StoreCodec::decodeStored),
-          new MapSchema.Codec<>(StoreCodec::encode, StoreCodec::decodeOperation),
-          new MapSchema.Codec<>(StoreCodec::encode, StoreCodec::decodeAnswer),
-          StoreOperation::name,
-          _ -> 0,
-          (operation, current) -> {
-            var applied = operation.apply(current);
-            return new MapSchema.Change<>(applied.next(), applied.answer());
-          },
-          stored -> !stored.isHeld(),
-          StoredName::join,
-          StoreAnswer.Unavailable::new,
-          StoreAnswer.Indeterminate::new);
-
   private static final Logger LOG = Loggers.of(HazelcastNameStore.class);
   private static final int SCAN_BATCH = 1_000;
 
@@ -108,8 +90,21 @@ public final class HazelcastNameStore implements NameStore {
     }
   }
 
-  public MapBatches<?, ?, ?> map() {
+  public PartitionBatches<StoreOperation, StoreAnswer> map() {
     return map;
+  }
+
+  /** Reports that any entry may have been lost or merged. */
+  public void repaired() {
+    map.repaired();
+  }
+
+  static StoredName decode(byte[] stored) throws IOException {
+    try {
+      return StoreCodec.decodeStored(stored);
+    } catch (WireException | RuntimeException e) {
+      throw new IOException(e);
+    }
   }
 
   @Override
@@ -121,7 +116,7 @@ public final class HazelcastNameStore implements NameStore {
     }
   }
 
-  /** Does not use a batch, because older members reject batches that contain this operation. */
+  /** Does not use a batch, which would wait for earlier writes and for a backup. */
   private void find(ProcessName name, Consumer<StoreAnswer> done) {
     var current = instance;
     String reason = current == null ? "Hazelcast has not joined yet" : guard.get();
@@ -147,8 +142,7 @@ public final class HazelcastNameStore implements NameStore {
       return new StoreAnswer.Unavailable("Hazelcast: " + failure);
     }
     try {
-      Optional<StoredName> stored =
-          bytes == null ? Optional.empty() : Optional.of(SCHEMA.values().decode(bytes));
+      Optional<StoredName> stored = bytes == null ? Optional.empty() : Optional.of(decode(bytes));
       return new StoreOperation.Find(name).apply(stored).answer();
     } catch (IOException e) {
       return new StoreAnswer.Unavailable("Hazelcast: " + e);
@@ -196,7 +190,7 @@ public final class HazelcastNameStore implements NameStore {
     var held = new ArrayList<StoredName.Held>();
     for (byte[] bytes : values) {
       try {
-        switch (SCHEMA.values().decode(bytes)) {
+        switch (decode(bytes)) {
           case StoredName.Held one -> held.add(one);
           case StoredName.Freed _ -> {}
         }

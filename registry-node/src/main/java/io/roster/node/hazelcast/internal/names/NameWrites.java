@@ -10,7 +10,6 @@ import com.hazelcast.spi.impl.operationservice.BackupAwareOperation;
 import com.hazelcast.spi.impl.operationservice.MutatingOperation;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import io.roster.net.wire.WireException;
-import io.roster.node.hazelcast.internal.Batch;
 import io.roster.node.hazelcast.internal.TypeIds;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
@@ -26,12 +25,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Applies operations to the names of one partition, and sends the backups the resulting records. An
- * entry processor, such as {@link Batch}, would decode and decide again on each backup.
+ * entry processor would decode and decide again on each backup.
  */
 public final class NameWrites extends MapOperation
     implements BackupAwareOperation, MutatingOperation {
 
-  private static final long TOMBSTONE_MILLIS = TimeUnit.HOURS.toMillis(Batch.TOMBSTONE_HOURS);
+  /** Longer than most splits. */
+  private static final long TOMBSTONE_MILLIS = TimeUnit.HOURS.toMillis(24);
 
   private List<StoreOperation> operations = List.of();
   private List<StoreAnswer> answers = List.of();
@@ -76,9 +76,7 @@ public final class NameWrites extends MapOperation
   }
 
   private StoredName decode(Record<?> record) throws IOException {
-    return HazelcastNameStore.SCHEMA
-        .values()
-        .decode((byte[]) mapServiceContext.toObject(record.getValue()));
+    return HazelcastNameStore.decode((byte[]) mapServiceContext.toObject(record.getValue()));
   }
 
   private void backUp(Data key, Record<?> record) {
@@ -132,7 +130,7 @@ public final class NameWrites extends MapOperation
   protected void readInternal(ObjectDataInput in) throws IOException {
     super.readInternal(in);
     try {
-      operations = StoreCodec.decodeOperations(Batch.readBytes(in));
+      operations = StoreCodec.decodeOperations(TypeIds.readBytes(in));
     } catch (WireException e) {
       throw new IOException(e);
     }

@@ -7,7 +7,6 @@ import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import io.roster.core.internal.log.Loggers;
-import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import java.io.IOException;
@@ -29,16 +28,11 @@ final class TombstoneSweep implements Runnable {
   /** A tombstone is at least so much shorter than the record that it replaces. */
   private static final int SHRINK_BYTES = 16;
 
-  /** An older member ignores the floor. This holds about the 100,000 that it keeps itself. */
-  private static final int BESIDE_OLDER_BYTES = 32 << 20;
-
   private final HazelcastInternals member;
   private final String map;
 
   /** Half of a replica's share. The rest is for what arrives between two trims. */
-  private final int usualBytes;
-
-  private volatile int keptBytes;
+  private final int keptBytes;
 
   private final List<Replica> replicas =
       IntStream.range(0, MemoryPartitions.COUNT).mapToObj(Replica::new).toList();
@@ -46,7 +40,7 @@ final class TombstoneSweep implements Runnable {
   TombstoneSweep(HazelcastInternals member, String map, int bytesMax) {
     this.member = member;
     this.map = map;
-    usualBytes = bytesMax / MemoryPartitions.COUNT / 2;
+    keptBytes = bytesMax / MemoryPartitions.COUNT / 2;
   }
 
   @Override
@@ -61,12 +55,8 @@ final class TombstoneSweep implements Runnable {
     }
   }
 
-  boolean startTrims() {
+  private boolean startTrims() {
     try {
-      keptBytes =
-          member.doAllHave(ClusterFeature.TOMBSTONE_FLOOR)
-              ? usualBytes
-              : Math.max(usualBytes, BESIDE_OLDER_BYTES / MemoryPartitions.COUNT);
       List<Replica> due = replicas.stream().filter(Replica::isDue).toList();
       for (Replica replica : due) {
         replica.isQueued = true;

@@ -106,6 +106,6 @@ final class Tombstones {
   }
 
   private static StoredName decode(byte[] value) throws IOException {
-    return HazelcastNameStore.SCHEMA.values().decode(value);
+    return HazelcastNameStore.decode(value);
   }
 }

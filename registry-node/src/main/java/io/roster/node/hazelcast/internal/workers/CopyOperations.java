@@ -8,7 +8,6 @@ import com.hazelcast.spi.impl.operationservice.BackupOperation;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.PartitionCopy;
-import io.roster.node.hazelcast.internal.Batch;
 import io.roster.node.hazelcast.internal.TypeIds;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryCommands;
@@ -47,7 +46,7 @@ public final class CopyOperations {
 
     @Override
     protected void readInternal(ObjectDataInput in) throws IOException {
-      parse(Batch.readBytes(in));
+      parse(TypeIds.readBytes(in));
     }
   }
 
@@ -131,7 +130,7 @@ public final class CopyOperations {
 
     @Override
     public void readData(ObjectDataInput in) throws IOException {
-      outcomes = MemoryOutcomes.parseFrom(Batch.readBytes(in)).getOutcomesList();
+      outcomes = MemoryOutcomes.parseFrom(TypeIds.readBytes(in)).getOutcomesList();
     }
 
     @Override

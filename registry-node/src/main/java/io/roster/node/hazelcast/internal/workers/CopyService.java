@@ -83,7 +83,6 @@ final class CopyService implements ManagedService, MigrationAwareService {
     reset();
   }
 
-  /** Sends nothing before the store is founded, so members of earlier versions can take part. */
   @Override
   public @Nullable Operation prepareReplicationOperation(PartitionReplicationEvent event) {
     PartitionCopy copy = copy(event.getPartitionId());

@@ -11,9 +11,12 @@ import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.map.IMap;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.host.storage.ConversionMarker;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.PartitionCalls;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -25,6 +28,7 @@ import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,6 +105,17 @@ public final class HazelcastPartitions implements MemoryPartitions {
     isHeld = condition;
   }
 
+  /** Reads it for {@link ConversionMarker}, where release 7 keeps it. Blocks. */
+  public Optional<String> conversionMarker() {
+    HazelcastInternals member = batches.member();
+    if (member == null || guard.get() != null) {
+      return Optional.empty();
+    }
+    IMap<String, String> markers = member.instance().getMap("roster.upgrade");
+    String known = markers.putIfAbsent("shards", ConversionMarker.FRESH);
+    return Optional.of(requireNonNullElse(known, ConversionMarker.FRESH));
+  }
+
   public void addTo(Config config) {
     var service = new ServiceConfig().setName(CopyService.NAME).setImplementation(copies);
     ConfigAccessor.getServicesConfig(config).addServiceConfig(service.setEnabled(true));
@@ -171,7 +186,7 @@ public final class HazelcastPartitions implements MemoryPartitions {
   /** Why this node must not use the store yet, or null. */
   private @Nullable String obstacle() {
     if (isHeld.getAsBoolean()) {
-      return "nodes of an earlier version run the workers";
+      return StoreHost.JOINING;
     }
     return copies.saved.isEmpty() ? null : "this node is merging its states with the cluster's";
   }

@@ -349,7 +349,7 @@ class MemoryStoreTest {
   void a_state_that_was_lost_before_an_upgrade_shows_until_the_loss_is_accepted()
       throws StoreException {
     a.write(id(2), "two");
-    var _ = a.store.adopt(List.of(row(CART, Row.LOST_STATE.toStringUtf8())));
+    var _ = a.store.insert(List.of(row(CART, Row.LOST_STATE.toStringUtf8())));
     assertThat(a.survey().lostPercent()).isEqualTo(50);
 
     a.store.census.acceptLoss();

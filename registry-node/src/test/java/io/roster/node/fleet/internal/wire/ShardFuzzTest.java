@@ -79,15 +79,6 @@ class ShardFuzzTest {
           new ShardMessage.Settled(OWNERSHIP));
 
   @Test
-  void a_released_node_gets_a_wake_that_it_refuses_instead_of_a_find() throws WireException {
-    var find = new Letter(SHARD, 4, CART, ShardEnvelope.Kind.FIND, "", 9, Contents.NONE);
-
-    assertThat(ShardWire.decode(ShardWire.encodeFor(8, find))).contains(find);
-    assertThat(ShardWire.decode(ShardWire.encodeFor(7, find)))
-        .contains(new Letter(SHARD, 4, CART, ShardEnvelope.Kind.WAKE, "/", 9, Contents.NONE));
-  }
-
-  @Test
   void frames_of_shards() throws Exception {
     for (ShardTraffic sample : SAMPLES) {
       assertThat(ShardWire.decode(ShardWire.encode(sample))).contains(sample);

@@ -3,8 +3,6 @@ package io.roster.node.hazelcast.internal.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.collect.Maps;
-import com.hazelcast.cluster.impl.AbstractMember;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.impl.MapService;
 import io.roster.core.identity.ProcessName;
@@ -109,7 +107,6 @@ public class HazelcastNameStoreIT implements NameStoreContract {
                     .allMatch(it -> ((Delayed) it).getDelay(TimeUnit.MILLISECONDS) > 100));
   }
 
-  /** Members of an earlier version fail a batch with an operation that they do not know. */
   @Test
   void a_name_is_looked_up_without_a_batch() {
     var member = HazelcastMembers.all().getFirst();
@@ -120,7 +117,7 @@ public class HazelcastNameStoreIT implements NameStoreContract {
                 HazelcastInstance.class.getClassLoader(),
                 new Class<?>[] {HazelcastInstance.class},
                 (_, called, arguments) -> called.invoke(member, arguments)));
-    try (var store = new HazelcastNameStore("earlier", () -> null)) {
+    try (var store = new HazelcastNameStore("unbatched", () -> null)) {
       store.use(without);
 
       assertThat(ask(store, new StoreOperation.Find(SampleClaims.NAME)))
@@ -198,34 +195,6 @@ public class HazelcastNameStoreIT implements NameStoreContract {
         var behind = (StoreAnswer.Granted) ask(other, take(order(i, 30_000)));
         assertThat(behind.claim().epoch()).isGreaterThan(orders.get(i).epoch());
       }
-    }
-  }
-
-  @Test
-  void more_tombstones_stay_beside_a_member_that_ignores_the_floor()
-      throws ReflectiveOperationException {
-    var member = HazelcastMembers.memberOf("a#1");
-    var field = AbstractMember.class.getDeclaredField("attributes");
-    field.setAccessible(true);
-    var other =
-        member.getCluster().getMembers().stream()
-            .filter(it -> !it.localMember())
-            .findAny()
-            .orElseThrow();
-    Object attributes = field.get(other);
-    try (var store = new HazelcastNameStore("mixed", () -> null)) {
-      store.use(member);
-      localClaims(member).forEach(claim -> ask(store, take(claim)));
-      var sweep = new TombstoneSweep(new HazelcastInternals(member), "mixed", 0);
-
-      field.set(
-          other,
-          Maps.filterKeys(other.getAttributes(), it -> !it.matches("roster.(floor|version)")));
-      boolean trimsBesideOlder = sweep.startTrims();
-      field.set(other, attributes);
-
-      assertThat(trimsBesideOlder).isFalse();
-      assertThat(sweep.startTrims()).isTrue();
     }
   }
 

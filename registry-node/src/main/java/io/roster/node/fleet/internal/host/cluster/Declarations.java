@@ -10,20 +10,21 @@ import io.roster.node.fleet.internal.activation.ChangeGate;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.report.NameReports;
 import io.roster.node.fleet.internal.host.routing.StartChecks;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.shard.DeclaredShards;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.standin.FleetRequest;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -33,6 +34,9 @@ import java.util.concurrent.CompletableFuture;
  * gets the failure. A declarer that has been told that the worker stays then declares it again.
  */
 public final class Declarations {
+
+  private static final WorkerStart TOO_MANY =
+      new WorkerStart.Failed("too many declarations wait for the store");
 
   private record Waiting(long generation, CompletableFuture<WorkerStart> result) {}
 
@@ -47,10 +51,13 @@ public final class Declarations {
   private final NameReports names;
   private final StartChecks checks;
   private final ChangeGate changes;
-  private final StandIn standIn;
+  private final StoreHost store;
   private final Duration timeout;
   private final ListMultimap<ProcessName, Waiting> waiting = ArrayListMultimap.create();
   private final Map<ProcessName, Promised> promised = new HashMap<>();
+
+  /** The requests from before this node has joined the store. */
+  private final Queue<FleetRequest> early = new ArrayDeque<>();
 
   public Declarations(
       DeclaredShards declared,
@@ -61,7 +68,7 @@ public final class Declarations {
       NameReports names,
       StartChecks checks,
       ChangeGate changes,
-      StandIn standIn,
+      StoreHost store,
       Duration timeout) {
     this.declared = declared;
     this.router = router;
@@ -71,25 +78,42 @@ public final class Declarations {
     this.names = names;
     this.checks = checks;
     this.changes = changes;
-    this.standIn = standIn;
+    this.store = store;
     this.timeout = timeout;
   }
 
   /** Thread-safe. */
   public void submit(FleetRequest request) {
-    if (standIn.offer(request)) {
-      if (request instanceof FleetRequest.Start start) {
-        var _ = loop.part().after(timeout, () -> start.result().complete(late(request.worker())));
-      }
-      return;
-    }
     if (request instanceof FleetRequest.Stop) {
+      if (store.isDormant()) {
+        return; // it has no worker to stop, and a stop that waited would hit a later one
+      }
       router.suspend(ShardId.declared(request.worker()));
     }
-    loop.execute(() -> perform(request));
+    loop.execute(() -> accept(request));
   }
 
-  public void perform(FleetRequest request) {
+  private void accept(FleetRequest request) {
+    if (!store.isJoining()) {
+      tick();
+      perform(request);
+    } else if (!(request instanceof FleetRequest.Start start)) {
+      early.add(request);
+    } else if (early.size() < Router.HELD_MAX) {
+      early.add(start);
+      var _ = loop.part().after(timeout, () -> start.result().complete(late(start.worker())));
+    } else {
+      start.result().complete(TOO_MANY);
+    }
+  }
+
+  public void tick() {
+    while (!early.isEmpty() && !store.isJoining()) {
+      perform(early.remove());
+    }
+  }
+
+  private void perform(FleetRequest request) {
     switch (request) {
       case FleetRequest.Start start -> declare(start);
       case FleetRequest.Stop(ProcessName name) -> {
@@ -111,7 +135,7 @@ public final class Declarations {
         declared.declare(
             name, request.type(), request.args(), stored -> onDeclared(request, stored));
     if (proposed.isEmpty()) {
-      result.complete(new WorkerStart.Failed("too many declarations wait for the store"));
+      result.complete(TOO_MANY);
       return;
     }
     var start = new Waiting(proposed.get().generation(), result);
@@ -129,7 +153,7 @@ public final class Declarations {
   private void refuseIfNew(FleetRequest.Start request, String reason) {
     var _ =
         lanes
-            .ask(store -> store.headers(List.of(ShardId.declared(request.worker()))))
+            .ask(rows -> rows.headers(List.of(ShardId.declared(request.worker()))))
             .whenComplete(
                 (stored, _) -> {
                   if (stored == null || stored.isEmpty()) {
@@ -180,8 +204,7 @@ public final class Declarations {
       // If this fails, the report makes the worker's node remove it.
       var _ =
           lanes
-              .ask(
-                  store -> DeclaredShards.removeIf(store, ids, it -> it.generation() == generation))
+              .ask(rows -> DeclaredShards.removeIf(rows, ids, it -> it.generation() == generation))
               .whenComplete((_, _) -> names.reportStart(report));
     }
   }

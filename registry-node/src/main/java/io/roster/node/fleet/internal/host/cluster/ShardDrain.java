@@ -11,7 +11,6 @@ import io.roster.node.fleet.internal.host.report.RunningWorkers;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.ShardNode;
-import io.roster.node.fleet.internal.standin.StandIn;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +37,6 @@ public final class ShardDrain {
   private final MemberWatch members;
   private final RunningWorkers workers;
   private final StoreHost store;
-  private final StandIn standIn;
   private final Jobs jobs;
   private final Duration timeout;
 
@@ -60,7 +58,6 @@ public final class ShardDrain {
       MemberWatch members,
       RunningWorkers workers,
       StoreHost store,
-      StandIn standIn,
       Jobs jobs,
       Duration timeout) {
     this.shards = shards;
@@ -69,7 +66,6 @@ public final class ShardDrain {
     this.members = members;
     this.workers = workers;
     this.store = store;
-    this.standIn = standIn;
     this.jobs = jobs;
     this.timeout = timeout;
   }
@@ -141,8 +137,8 @@ public final class ShardDrain {
     }
     DrainReport now = workers.departures();
     progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());
-    // Behind a stand-in it has no shard, and its requests to the store would wait for the switch.
-    if (isLate || (node.isEmpty() && !jobs.areAwaited()) || standIn.isActive()) {
+    // A node that is joining has no shard, and its requests to the store may wait for long.
+    if (isLate || (node.isEmpty() && !jobs.areAwaited()) || store.isJoining()) {
       running = null;
       // A leaving node gives up the memory store next, and cannot read its workers after that.
       var saved = store.save();

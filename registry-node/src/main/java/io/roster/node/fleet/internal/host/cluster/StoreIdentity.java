@@ -18,10 +18,10 @@ public record StoreIdentity(NodeId self, Optional<Database> database, Consumer<S
     return database.map(Database::id).orElse(MEMORY);
   }
 
-  /** A peer has another id, or an empty one if it has no shards. */
+  /** A peer has another id. */
   void onOtherId(NodeId peer, String id) {
     String other = database.isEmpty() ? "a database" : "another database";
-    onOtherStore(peer, id.isEmpty() || id.equals(MEMORY) ? MEMORY : other);
+    onOtherStore(peer, id.equals(MEMORY) ? MEMORY : other);
   }
 
   /** A node with another store would run the same ids from empty states, so the younger stops. */

@@ -8,7 +8,6 @@ import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.standin.StandIn;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +25,6 @@ public final class StorePeers {
   private final ShardLinks links;
   private final Freeze freeze;
   private final MemberWatch members;
-  private final StandIn standIn;
   private final WorkingSide side;
   private final Membership membership;
   private final SeedSearch seeds;
@@ -38,7 +36,6 @@ public final class StorePeers {
       ShardLinks links,
       Freeze freeze,
       MemberWatch members,
-      StandIn standIn,
       WorkingSide side,
       Membership membership,
       SeedSearch seeds) {
@@ -46,17 +43,14 @@ public final class StorePeers {
     this.links = links;
     this.freeze = freeze;
     this.members = members;
-    this.standIn = standIn;
     this.side = side;
     this.membership = membership;
     this.seeds = seeds;
   }
 
   public void onLinkUp(NodeId peer) {
-    if (!standIn.onLinkUp(peer)) {
-      freeze.tell(peer);
-      links.send(peer.name(), new FleetMessage.Store(identity.id()));
-    }
+    freeze.tell(peer);
+    links.send(peer.name(), new FleetMessage.Store(identity.id()));
   }
 
   public void onLinkDown(NodeId peer) {

@@ -16,7 +16,6 @@ import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.activation.Ending.Cause;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
-import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.shard.ShardEnvironment.Moving;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +79,7 @@ public final class RunningWorkers {
 
   void onRestarted(Activation activation, ExitReason reason) {
     countStart(true);
-    report(activation, Ending.describe(reason), Kind.RESTARTS);
+    report(activation, Ending.describe(reason), false);
   }
 
   private void countStart(boolean isRestart) {
@@ -97,7 +96,7 @@ public final class RunningWorkers {
       delays.addFirstStart(activation.name(), reason, part.nowNanos());
     }
     boolean isDelayed = hasNeverRun || delays.add(activation.name(), reason, part.nowNanos());
-    report(activation, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
+    report(activation, reason, isDelayed);
   }
 
   void onExited(Activation activation, Cause cause, ExitReason reason, boolean hasServed) {
@@ -114,7 +113,7 @@ public final class RunningWorkers {
     }
     if (!reason.isExpected()) {
       onFailed(activation.name());
-      report(activation, text, Kind.RESTARTS);
+      report(activation, text, false);
     }
   }
 
@@ -133,10 +132,10 @@ public final class RunningWorkers {
     framesRefused.increment();
   }
 
-  private void report(Activation activation, String reason, Kind kind) {
+  private void report(Activation activation, String reason, boolean cannotStart) {
     meters.ofType(activation.ownership().type()).onFailure(activation.name(), reason);
-    failures.add(activation.name(), reason, kind == Kind.CANNOT_START);
-    links.broadcast(new FleetMessage.Failed(activation.name(), reason, kind));
+    failures.add(activation.name(), reason, cannotStart);
+    links.broadcast(new FleetMessage.Failed(activation.name(), reason, cannotStart));
   }
 
   // On the part

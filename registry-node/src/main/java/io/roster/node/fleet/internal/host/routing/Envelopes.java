@@ -41,7 +41,6 @@ import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -82,7 +81,7 @@ public final class Envelopes {
   private final ShardLinks links;
   private final CallProbes probes;
   private final Timers timers;
-  private final StandIn standIn;
+  private final BooleanSupplier isStoreDormant;
   private final ProcessSystem system;
   private final SignalGateway gateway;
   private final WorkerNames names;
@@ -103,13 +102,13 @@ public final class Envelopes {
       ShardLinks links,
       CallProbes probes,
       Timers timers,
-      StandIn standIn) {
+      BooleanSupplier isStoreDormant) {
     this.router = router;
     this.shards = shards;
     this.links = links;
     this.probes = probes;
     this.timers = timers;
-    this.standIn = standIn;
+    this.isStoreDormant = isStoreDormant;
     this.system = system;
     this.names = names;
     this.memory = memory;
@@ -157,7 +156,9 @@ public final class Envelopes {
   }
 
   private void dispatch(ShardId shard, ShardEnvelope envelope) {
-    if (!standIn.offer(shard, envelope)) {
+    if (isStoreDormant.getAsBoolean()) {
+      envelope.fail(new CallFailure.NoSuchName(envelope.worker()));
+    } else {
       router.send(shard, envelope);
     }
   }
@@ -517,11 +518,10 @@ public final class Envelopes {
         return;
       }
       release();
-      boolean isHere = process.node().equals(system.node());
       Object body;
       try {
         body =
-            isHere && message.body() instanceof Encoded bytes
+            message.body() instanceof Encoded bytes
                 ? types.decodeFromClient(bytes, system)
                 : message.body();
       } catch (CodecException e) {
@@ -533,10 +533,7 @@ public final class Envelopes {
         return;
       }
       var cast = new Signal.Message(body, message.deadlineNanos(), null, message.traceparent());
-      SendResult result =
-          isHere
-              ? gateway.offer(process, cast, encodedBytes, isExempt())
-              : gateway.deliver(Pid.outside(system.node()), process, cast);
+      SendResult result = gateway.offer(process, cast, encodedBytes, isExempt());
       if (!(result instanceof SendResult.Delivered)) {
         fail(CallFailure.of(result));
       }

@@ -5,10 +5,10 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.worker.WorkerType;
@@ -24,7 +24,7 @@ public record Obstacles(
     WorkerTypes types,
     Membership membership,
     OutageWatch outage,
-    StandIn standIn) {
+    StoreHost store) {
 
   /** Why messages wait. Runs on the part. */
   public String of(ShardId shard) {
@@ -47,7 +47,7 @@ public record Obstacles(
   }
 
   private Optional<String> ofAll() {
-    return standIn.obstacle().or(outage::reason);
+    return store.isJoining() ? Optional.of(StoreHost.JOINING) : outage.reason();
   }
 
   private String joining() {

@@ -8,7 +8,6 @@ import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.Placement;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
@@ -23,8 +22,7 @@ public record ShardAddresses(
     LocalShards shards,
     WorkerTypes types,
     WorkerNames names,
-    GlobalNames global,
-    StandIn standIn) {
+    GlobalNames global) {
 
   public ShardId shardOf(String type, ProcessName worker) {
     return placement.shardOf(type, worker);
@@ -32,10 +30,6 @@ public record ShardAddresses(
 
   /** Empty unless this node knows the name as a worker's. A declared worker goes before an id. */
   public Optional<ShardId> shardOf(ProcessName name) {
-    Optional<ShardId> listed = standIn.listing().flatMap(it -> it.shardOf(name));
-    if (listed.isPresent()) {
-      return listed;
-    }
     ShardId declared = ShardId.declared(name);
     if (directory.find(declared).isPresent()) {
       return Optional.of(declared);
@@ -75,14 +69,11 @@ public record ShardAddresses(
     return shardOf(worker).flatMap(shard -> shards.find(shard, worker));
   }
 
-  /** The owner of a name, if that is no worker. The workers behind a stand-in have fenced names. */
+  /** The owner of a name, if that is no worker. */
   public Optional<Pid> otherOwner(ProcessName name) {
     Optional<Pid> owner = global.whereis(name);
     return owner.isEmpty() || owner.equals(names.whereis(name))
         ? Optional.empty()
-        : global
-            .claim(name)
-            .filter(it -> !WorkerNames.isWorker(it) && !(standIn.isActive() && it.isFenced()))
-            .map(Claim::owner);
+        : global.claim(name).filter(it -> !WorkerNames.isWorker(it)).map(Claim::owner);
   }
 }

@@ -52,9 +52,8 @@ public record WorkerFinder(ShardAddresses addresses, WorkerLocator locator) {
 
   private CompletionStage<Optional<Pid>> find(
       ShardId shard, ProcessName name, Optional<Pid> gone, Duration limit) {
-    if (!limit.isPositive()
-        || addresses.standIn().isActive()
-        || addresses.otherOwner(name).isPresent()) {
+    if (!limit.isPositive() || addresses.otherOwner(name).isPresent()) {
+
       return completedFuture(Optional.empty());
     }
     var located = new CompletableFuture<CallResult<Pid>>();

@@ -14,7 +14,6 @@ import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.shard.DeclaredShards;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.LocalShards;
-import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
@@ -69,12 +68,14 @@ public final class MemoryHost implements StoreHost {
   private final DeclaredShards declared;
   private final ShardLoop loop;
   private final Optional<WorkersFile> file;
-  private final StandIn standIn;
+  private final BooleanSupplier awaitsSeeds;
+  private final ConversionMarker conversion;
   private final Consumer<Kept.Summary> onKept;
   private final StoreUse use;
   private final MemoryPartitions partitions;
   private final StoreDemand demand;
   private final LogLimit notices = LogLimit.everySeconds(10);
+  private volatile boolean isJoining;
   private volatile boolean isClosed;
   private volatile Optional<String> problem = Optional.empty();
 
@@ -96,7 +97,8 @@ public final class MemoryHost implements StoreHost {
       DeclaredShards declared,
       ShardLoop loop,
       Optional<WorkersFile> file,
-      StandIn standIn,
+      BooleanSupplier awaitsSeeds,
+      ConversionMarker conversion,
       Consumer<Kept.Summary> onKept,
       StoreUse use) {
     this.store = store;
@@ -106,10 +108,13 @@ public final class MemoryHost implements StoreHost {
     this.declared = declared;
     this.loop = loop;
     this.file = file;
-    this.standIn = standIn;
+    this.awaitsSeeds = awaitsSeeds;
+    this.conversion = conversion;
     this.onKept = onKept;
     this.use = use;
+    isJoining = !conversion.isFinished();
     partitions = store.partitions();
+    partitions.holdWhile(() -> isJoining);
     demand = partitions.demand();
     surveyNanos = loop.nowNanos() - SURVEY_NANOS;
   }
@@ -135,6 +140,29 @@ public final class MemoryHost implements StoreHost {
   @Override
   public boolean isDormant() {
     return demand.isDormant();
+  }
+
+  @Override
+  public boolean isJoining() {
+    return isJoining;
+  }
+
+  /** A node that decided before its seeds have replied would found a second store. */
+  private void join() {
+    boolean mayDecide = !awaitsSeeds.getAsBoolean();
+    if (mayDecide && demand.isStarted()) {
+      conversion.poll(() -> loop.execute(() -> {}));
+    }
+    if (isJoining
+        && (knowsOpenShard() || (mayDecide && (isDormant() || conversion.isFinished())))) {
+      isJoining = false;
+      loop.tickSoon();
+    }
+  }
+
+  /** Another node runs workers, so callers need not wait for Hazelcast. */
+  private boolean knowsOpenShard() {
+    return directory.all().stream().anyMatch(header -> header.owner().isPresent());
   }
 
   /** Running workers have their states, which these partitions may have lost. */
@@ -251,8 +279,9 @@ public final class MemoryHost implements StoreHost {
 
   @Override
   public void tick() {
+    join();
     if (isDormant()) {
-      var _ = loop.restIf(!standIn.isActive());
+      var _ = loop.restIf(!isJoining);
       return;
     }
     use.observe();
@@ -261,7 +290,7 @@ public final class MemoryHost implements StoreHost {
     isOutdated |= !now.equals(side) || declarations != directory.declarations();
     side = now;
     declarations = directory.declarations();
-    boolean isSettled = !isOutdated && !now.nodes().isEmpty() && !standIn.isActive();
+    boolean isSettled = !isOutdated && !now.nodes().isEmpty() && !isJoining;
     long routine = loop.restIf(isSettled && use.isNeedless()) ? SURVEY_RESTING_NANOS : SURVEY_NANOS;
     long interval =
         (failingSince.isPresent() || now.nodes().isEmpty()) && isUsable
@@ -301,11 +330,8 @@ public final class MemoryHost implements StoreHost {
 
   /** Returns whether the store has just got the workers of the file. */
   private synchronized boolean surveyAndSave() throws StoreException {
-    boolean mayRun = !standIn.isActive();
     Census.Report report = store.census.survey(ShardLoop.nowMicros());
-    return mayRun
-        && file.isPresent()
-        && file.get().update(store.census, report, ShardLoop.nowMicros());
+    return file.isPresent() && file.get().update(store.census, report, ShardLoop.nowMicros());
   }
 
   private void onReport(Census.Report report) {

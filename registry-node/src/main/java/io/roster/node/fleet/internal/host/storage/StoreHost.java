@@ -14,6 +14,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface StoreHost {
 
+  /** The obstacle while {@link #isJoining}. */
+  String JOINING = "this node is still joining its cluster";
+
   /** Its methods block. */
   WorkerStore store();
 
@@ -24,6 +27,11 @@ public interface StoreHost {
 
   /** See {@link StoreDemand#isDormant}. */
   default boolean isDormant() {
+    return false;
+  }
+
+  /** Whether this node has yet to find out which store is that of its cluster. It ends for good. */
+  default boolean isJoining() {
     return false;
   }
 

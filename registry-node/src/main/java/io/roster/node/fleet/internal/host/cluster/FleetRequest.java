@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.standin;
+package io.roster.node.fleet.internal.host.cluster;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
