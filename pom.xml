@@ -59,7 +59,6 @@
     <hazelcast.version>5.7.0</hazelcast.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <hikaricp.version>7.1.0</hikaricp.version>
-    <japicmp.version>0.26.5</japicmp.version>
     <javalin.version>7.3.0</javalin.version>
     <jctools.version>4.0.7</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>

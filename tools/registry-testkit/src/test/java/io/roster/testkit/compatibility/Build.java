@@ -124,6 +124,17 @@ record Build(String label, Path root) {
     return module(artifact).resolve("target", name.replace("registry-core", artifact));
   }
 
+  /** The files whose paths from the root match the regular expression, without build output. */
+  List<Path> files(String regex) throws IOException {
+    var wanted = Pattern.compile("(?!(.*/)?target/)(" + regex + ")");
+    try (var all = Files.walk(root)) {
+      return all.filter(file -> wanted.matcher(root.relativize(file).toString()).matches())
+          .filter(Files::isRegularFile)
+          .sorted()
+          .toList();
+    }
+  }
+
   /** The class path of {@code ./roster}. */
   List<String> classPath() throws IOException {
     return List.of(
@@ -136,7 +147,7 @@ record Build(String label, Path root) {
   }
 
   /** The released tree may keep a module in another folder than this one does. */
-  private Path module(String artifact) {
+  Path module(String artifact) {
     return Stream.of("", "integrations", "tools", "examples", "deploy")
         .map(folder -> root.resolve(folder, artifact))
         .filter(folder -> Files.exists(folder.resolve("pom.xml")))

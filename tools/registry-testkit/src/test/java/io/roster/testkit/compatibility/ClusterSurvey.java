@@ -14,31 +14,22 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Lists the JSON keys of a real {@code roster cluster} and of its node's {@code /v1/prometheus}.
- * That route refuses requests for 15 s after the start, so other surveys run before {@link
- * #finish}.
+ * Lists the JSON keys of {@code /v1/prometheus}, on the node of a real {@code roster cluster}. That
+ * route refuses requests for 15 s after the start, so other surveys run before {@link #finish}.
  */
-record ClusterSurvey(Lab lab, Build build, Jvm cluster) {
+record ClusterSurvey(Jvm cluster) {
 
   static ClusterSurvey start(Lab lab, Build build) throws IOException {
     var command =
         List.of("cluster", "--json", port(lab), "--nodes=1", "--no-quorum", "--restart-after=0");
-    return new ClusterSurvey(lab, build, lab.run(build, Main.class, command));
+    return new ClusterSurvey(lab.run(build, Main.class, command));
   }
 
   Set<String> finish() throws IOException, InterruptedException {
-    var names = new TreeSet<>(JsonKeys.of("GET /v1/prometheus", targets(awaitReady())));
-    // All five faults print the same record. This one ends the name of the target.
-    var kill = lab.run(build, Main.class, List.of("cluster", "kill", "a", "--json", port(lab)));
-    var report = JsonParser.parseString(kill.awaitSuccess().getLast());
-    names.addAll(JsonKeys.of("roster cluster kill", report));
-    for (String line : cluster.stop()) {
-      var json = JsonParser.parseString(line);
-      names.addAll(JsonKeys.of("roster cluster event " + text(json, "event"), json));
-    }
+    var names = JsonKeys.of("GET /v1/prometheus", targets(awaitReady()));
+    var _ = cluster.stop();
     return names;
   }
 

@@ -1,38 +1,37 @@
 package io.roster.testkit.compatibility;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.testkit.compatibility.IntendedBreaks.Check;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
+/** A jar that was compiled against the documented API of the last release links to the new jars. */
 @Tag("compatibility")
 class JavaApiIT {
 
-  static List<Arguments> artifacts() throws IOException {
-    var all = new ArrayList<Arguments>();
-    for (var release : Build.releases()) {
-      release.artifacts().forEach(artifact -> all.add(Arguments.of(artifact, release)));
-    }
-    return all;
-  }
+  /** Tells a contributor what is guarded. */
+  private static final Path LIST = Path.of("target/documented-api.txt");
 
-  @ParameterizedTest
-  @MethodSource("artifacts")
-  void an_artifact_of_the_bom_keeps_its_released_api(String artifact, Build release)
-      throws IOException {
-    assertThat(Build.current().artifacts()).contains(artifact);
+  @Test
+  void the_documented_types_and_members_keep_their_signatures() throws IOException {
+    var release = Build.lastRelease();
+    var sources = release.files(".*/src/main/java/.*\\.java");
+    var documented = new DocumentedApi(JavaApi.of(release), sources, Manual.of(release)).lines();
+    Files.write(LIST, documented);
+    assertThat(documented).contains("java io.roster.node.RosterNode is a public class");
 
-    var breaks = ApiBreaks.between(version(release, artifact), version(Build.current(), artifact));
+    var current = JavaApi.of(Build.current()).lines();
 
-    assertThat(breaks).as("breaks in %s", artifact).isEmpty();
-  }
-
-  private static ApiBreaks.Version version(Build build, String artifact) throws IOException {
-    return new ApiBreaks.Version(build.jar(artifact), build.classPath());
+    IntendedBreaks.listed()
+        .assertExactly(
+            Check.JAVA_API,
+            documented.stream()
+                .filter(line -> !current.contains(line))
+                .collect(toMap(line -> line, _ -> "removed or changed")));
   }
 }

@@ -1,85 +1,105 @@
 package io.roster.testkit.compatibility;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
 import com.google.gson.JsonParser;
+import io.roster.testkit.compatibility.IntendedBreaks.Check;
 import io.roster.testkit.compatibility.bank.StoreSurvey;
-import io.roster.testkit.compatibility.program.DrillSurvey;
-import io.roster.testkit.compatibility.program.JsonKeys;
 import io.roster.testkit.compatibility.program.NameSurvey;
 import io.roster.testkit.compatibility.service.LeaseSurvey;
 import io.roster.testkit.compatibility.subscription.HttpSurvey;
 import java.io.IOException;
+import java.lang.classfile.constantpool.StringEntry;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/** Commands, flags, routes, JSON keys, option keys and metrics may be added, but not removed. */
+/**
+ * The commands, flags, options, routes, JSON keys, metrics and Spring properties that the last
+ * release documents still exist. {@code -Dnames.update} records them for a new release.
+ */
 @Tag("compatibility")
 @Timeout(value = 15, unit = MINUTES)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PublicNamesIT {
 
   private static final Path RECORDED = Path.of("src/test/resources/released-names.txt");
 
+  @BeforeAll
+  @Timeout(value = 15, unit = MINUTES)
+  static void record() throws Exception {
+    if (System.getProperty("names.update") != null) {
+      Files.write(RECORDED, documented());
+    }
+  }
+
   /** Deleting a line of the list therefore cannot hide a break. */
   @Test
-  @Order(1)
   @Tag("slow")
-  void the_recorded_names_are_those_of_the_releases() throws Exception {
-    var released = survey(Build.firstRelease());
-    for (var release : Build.releasesWithStores()) {
-      // Which further keys the page gets depends on the traffic of the last seconds.
-      surveyWithStores(release).stream()
-          .filter(name -> !name.startsWith("json GET /picture "))
-          .forEach(released::add);
-    }
-    for (var release : Build.releasesWithLeases()) {
-      released.addAll(surveyHttp(release));
-    }
-    for (var release : Build.releasesWithElections()) {
-      released.addAll(surveyLeases(release));
-    }
-    for (var release : Build.releasesWithClusterFaults()) {
-      try (var lab = new Lab("tool-names")) {
-        released.addAll(ClusterSurvey.start(lab, release).finish());
-        released.addAll(lab.run(release, DrillSurvey.class, List.of()).awaitSuccess());
-      }
-    }
-    if (System.getProperty("names.update") != null) {
-      Files.write(RECORDED, released);
-    }
-
-    assertThat(Files.readAllLines(RECORDED)).containsExactlyElementsOf(released);
+  void the_recorded_names_are_those_that_the_last_release_documents() throws Exception {
+    assertThat(Files.readAllLines(RECORDED)).containsExactlyElementsOf(documented());
   }
 
   @Test
-  @Order(2)
   void every_recorded_name_still_exists() throws Exception {
-    var missing = new TreeSet<>(Files.readAllLines(RECORDED));
+    List<String> recorded = Files.readAllLines(RECORDED);
+    assertThat(recorded.getFirst()).as("the release; run with -Dnames.update").isEqualTo(heading());
 
-    missing.removeAll(surveyWithStores(Build.current()));
-    try (var lab = new Lab("tool-names")) {
-      var cluster = ClusterSurvey.start(lab, Build.current());
-      missing.removeAll(surveyHttp(Build.current()));
-      missing.removeAll(surveyLeases(Build.current()));
-      lab.run(Build.current(), DrillSurvey.class, List.of())
-          .awaitSuccess()
-          .forEach(missing::remove);
-      missing.removeAll(cluster.finish());
+    Set<String> current = surveyAll(Build.current());
+
+    IntendedBreaks.listed()
+        .assertExactly(
+            Check.NAMES,
+            recorded.stream()
+                .skip(1)
+                .filter(name -> !current.contains(name))
+                .collect(toMap(name -> name, _ -> "removed or renamed")));
+  }
+
+  private static String heading() {
+    return "# Recorded from " + Build.lastRelease().root().getFileName();
+  }
+
+  private static List<String> documented() throws Exception {
+    var release = Build.lastRelease();
+    var names = new DocumentedNames(Manual.of(release)).among(surveyAll(release));
+    return Stream.concat(Stream.of(heading()), names.stream()).toList();
+  }
+
+  private static Set<String> surveyAll(Build build) throws Exception {
+    var names = surveyWithStores(build);
+    try (var lab = new Lab("cluster-names")) {
+      var cluster = ClusterSurvey.start(lab, build);
+      names.addAll(surveyHttp(build));
+      names.addAll(surveyLeases(build));
+      names.addAll(meterNames(build));
+      names.addAll(cluster.finish());
     }
+    return names;
+  }
 
-    assertThat(missing).as("names that were removed or renamed").isEmpty();
+  /**
+   * A metric that has a series only during a fault shows in no survey, but its name is in a jar.
+   */
+  private static List<String> meterNames(Build build) throws IOException {
+    return JavaApi.of(List.of(build.jar("registry-node"))).classes().values().stream()
+        .flatMap(type -> Streams.stream(type.constantPool()))
+        .flatMap(
+            it -> it instanceof StringEntry text ? Stream.of(text.stringValue()) : Stream.empty())
+        .filter(text -> text.matches("roster(\\.\\w+)+"))
+        .map(text -> "metric " + text.replace('.', '_'))
+        .toList();
   }
 
   private static NavigableSet<String> surveyWithStores(Build build)
@@ -111,10 +131,6 @@ class PublicNamesIT {
       node.awaitReady();
       var survey = lab.run(build, NameSurvey.class, List.of(lab.gossipAddress("b")));
       var names = new TreeSet<>(survey.awaitSuccess());
-      for (var line : node.jvm().stop()) {
-        var json = JsonParser.parseString(line).getAsJsonObject();
-        names.addAll(JsonKeys.of("roster node " + json.get("event").getAsString(), json));
-      }
       names.addAll(springProperties(build));
       return names;
     }

@@ -3,14 +3,9 @@ package io.roster.testkit.compatibility.program;
 import com.google.gson.JsonElement;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Lists the keys of a JSON value as paths, such as {@code .members[].name}. */
 public final class JsonKeys {
-
-  /** Objects whose keys are data, such as the names of nodes. Such a key is written as a star. */
-  private static final Pattern MAPS =
-      Pattern.compile("\\.changes\\.changed\\.(\\w+|points\\.\\*\\.messages)");
 
   private JsonKeys() {}
 
@@ -26,12 +21,9 @@ public final class JsonKeys {
     if (json.isJsonArray()) {
       json.getAsJsonArray().forEach(element -> collect(prefix, path + "[]", element, lines));
     } else if (json.isJsonObject()) {
-      boolean isMap = MAPS.matcher(path).matches();
       for (var entry : json.getAsJsonObject().entrySet()) {
-        var child = path + "." + (isMap ? "*" : entry.getKey());
-        if (!isMap) {
-          lines.add(prefix + child);
-        }
+        var child = path + "." + entry.getKey();
+        lines.add(prefix + child);
         collect(prefix, child, entry.getValue(), lines);
       }
     }

@@ -4,15 +4,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import com.google.protobuf.StringValue;
 import com.typesafe.config.ConfigFactory;
 import io.roster.core.server.Agent;
+import io.roster.core.server.ReplyTo;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.AdminRoutes;
-import io.roster.node.admin.Json;
-import io.roster.node.admin.NodeView;
 import io.roster.node.cli.Main;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Preset;
@@ -20,6 +20,10 @@ import io.roster.worker.ModuleContext;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +44,6 @@ public final class NameSurvey {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)\\{(.*)} ");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
-
-  /** The values of these labels are data. Those of the others are names. */
-  private static final Set<String> OPEN_LABELS = Set.of("node", "type", "le");
 
   private final SortedSet<String> names = new TreeSet<>();
   private final Tools tools = new Tools();
@@ -84,16 +85,18 @@ public final class NameSurvey {
     routeTable();
     fillLists();
     queries();
+    pages();
+    replies();
     names.addAll(metrics(admin));
     keys();
     actions();
-    rowsAfterSplit();
-    json("roster certs", run("certs a --client shop --json"));
-    json("roster sim gossip", run("sim gossip --nodes 3 --runs 1 --json"));
   }
 
   private void commandLine(CommandLine command) {
     var spec = command.getCommandSpec();
+    if (spec.usageMessage().hidden()) {
+      return;
+    }
     names.add("command " + spec.qualifiedName());
     for (var option : spec.options()) {
       for (var name : option.names()) {
@@ -117,7 +120,7 @@ public final class NameSurvey {
     }
   }
 
-  static Object invoke(Object target, String name) throws ReflectiveOperationException {
+  private static Object invoke(Object target, String name) throws ReflectiveOperationException {
     var method = target.getClass().getDeclaredMethod(name);
     method.setAccessible(true);
     return method.invoke(target);
@@ -169,7 +172,6 @@ public final class NameSurvey {
     route("GET /names/{}/process", "GET /names/listener/process", "");
     route("GET /nodes/{}/names/{}/process", "GET /nodes/a/names/listener/process", "");
     route("GET /groups/{}/{}", "GET /groups/default/staff", "");
-    json("GET /picture", admin.awaitJson("GET /picture", "", NameSurvey::hasAllTables));
     json("error", JsonParser.parseString(admin.send("GET /names/nobody", "").body()));
     if (admin.send("GET /", "").statusCode() == 200) {
       names.add("route GET /");
@@ -199,9 +201,55 @@ public final class NameSurvey {
     command("groups", "staff");
   }
 
-  private static boolean hasAllTables(JsonElement picture) {
-    var tables = picture.getAsJsonObject().getAsJsonObject("changes").getAsJsonObject("changed");
-    return tables.keySet().containsAll(List.of("nodes", "workers", "points", "events"));
+  /** A parameter exists if it shortens the list. */
+  private void pages() throws IOException, InterruptedException {
+    for (var query :
+        List.of(
+            "prefix=listener",
+            "filter=listener",
+            "where.name=listener",
+            "limit=1",
+            "after=till-6")) {
+      if (admin.json("GET /names?" + query, "").getAsJsonArray().size() == 1) {
+        names.add("query GET /names " + query.replaceFirst("[.=].*", ""));
+      }
+    }
+    if (admin.send("GET /names?limit=1", "").headers().firstValue("Link").isPresent()) {
+      names.add("header GET /names Link");
+    }
+  }
+
+  /** The keys that only some replies to a call have. */
+  private void replies() throws IOException, InterruptedException {
+    var desk =
+        node.system()
+            .spawn(
+                self -> {
+                  for (int i = 0; i < 2; i++) {
+                    var question = self.receive(Question.class);
+                    question
+                        .reply()
+                        .reply(
+                            question.protobuf() ? StringValue.of("a") : new Payment(new Card("1")));
+                  }
+                  self.receive(Question.class); // the third call fails
+                });
+    var _ = node.names().register("desk", desk);
+    var uri =
+        URI.create("http://" + admin.address() + "/names/desk/call?type=question&timeout=60000");
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      for (var protobuf : List.of(true, false, false)) {
+        var request =
+            HttpRequest.newBuilder(uri)
+                .header("Idempotency-Key", "key")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"protobuf\":" + protobuf + "}"));
+        var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        JsonParser.parseString(response.body())
+            .getAsJsonObject()
+            .keySet()
+            .forEach(key -> names.add("json POST /names/{}/call ." + key));
+      }
+    }
   }
 
   public static Set<String> metrics(AdminPort admin) throws IOException, InterruptedException {
@@ -214,8 +262,8 @@ public final class NameSurvey {
         continue;
       }
       for (var label : LABEL.matcher(sample.group(2)).results().toList()) {
-        var shown = OPEN_LABELS.contains(label.group(1)) ? label.group(1) : label.group();
-        names.add("metric " + name + "{" + shown + "}");
+        names.add("metric " + name + "{" + label.group(1) + "}");
+        names.add("metric " + name + "{" + label.group() + "}");
       }
     }
     return names;
@@ -272,14 +320,6 @@ public final class NameSurvey {
     command("keys remove", second + " --even-if-not-kept");
   }
 
-  /** Only a network split fills these lists, so this serializes their rows directly. */
-  private void rowsAfterSplit() {
-    var conflict = new NodeView.ConflictRow("", "", List.of(), "", 0, 0);
-    var state = new NodeView.KeptStateRow("", "", "", 0, 0);
-    json("GET /conflicts", JsonParser.parseString(Json.line(List.of(conflict))));
-    json("GET /kept-states", JsonParser.parseString(Json.line(List.of(state))));
-  }
-
   private JsonElement route(String route, String request, String body) {
     return json(route, admin.json(request, body));
   }
@@ -322,6 +362,9 @@ public final class NameSurvey {
     public void install(ModuleContext context) {
       context
           .message("news", News.class)
+          .message("question", Question.class)
+          .message("payment", Payment.class)
+          .message("text", StringValue.class)
           .function(new RemoteFunction<>("echo", Long.class, Long.class), number -> number)
           .process(new ProcessType<>("agent", Long.class), number -> Agent.of(() -> number));
     }
@@ -333,4 +376,12 @@ public final class NameSurvey {
   }
 
   public record News(String name) {}
+
+  public record Question(boolean protobuf, ReplyTo<Object> reply) {}
+
+  public sealed interface Method {}
+
+  public record Card(String number) implements Method {}
+
+  public record Payment(Method method) {}
 }

@@ -43,7 +43,21 @@ public record LeaseSurvey(RosterNode node, AdminPort admin) {
     firstEvent("lock", "shop/door -- true");
     var _ = node.announce("shop/cart", Map.of());
     firstEvent("watch", "shop/");
+    holders(json);
     firstEvent("register", "shop/web");
+  }
+
+  /** Lists a name and a lock that a lease holds. */
+  private void holders(String json) {
+    var _ = node.lease(Duration.ofHours(1)).lock("shop/till", Duration.ofMinutes(1));
+    for (String list : List.of("names", "locks")) {
+      print("GET /" + list, admin.awaitRows("/" + list, rows -> !rows.isEmpty()));
+      print("roster " + list, NameSurvey.run(list + json));
+    }
+    print("GET /names/{}", admin.json("GET /names/shop%2Fcart", ""));
+    print("roster whereis", NameSurvey.run("whereis shop/cart" + json));
+    print("GET /history", admin.json("GET /history?name=shop%2Fcart", ""));
+    print("roster history", NameSurvey.run("history shop/cart" + json));
   }
 
   /** Returns its key. */

@@ -51,10 +51,7 @@ public final class HttpSurvey {
       survey.messages();
       survey.registry();
       survey.commands();
-      // Which other labels appear depends on the requests that had to be repeated.
-      NameSurvey.metrics(shop.admin()).stream()
-          .filter(name -> name.matches("metric roster_(http|job).*\\{node}"))
-          .forEach(System.out::println);
+      NameSurvey.metrics(shop.admin()).forEach(System.out::println);
     }
   }
 
