@@ -82,13 +82,15 @@ record SnippetHost(JavaSource source, Map<String, Span> snippets) {
         .filter(it -> it instanceof MethodTree method && isTest(method))
         .flatMap(SnippetHost::name)
         .min(Comparator.comparing(test -> !reaching.contains(test)))
+        .map(test -> test.replace("()", ""))
         .orElseThrow(() -> new AssertionError("expected a test in " + className()));
   }
 
-  /** The unqualified identifiers. A printed tree has no comments, except for Javadoc. */
+  /** The unqualified identifiers, and the methods that are called as {@code name()}. */
   private static Set<String> words(Tree member) {
     String code = member.toString().replaceAll("(?s)\"(?:\\\\.|[^\"\\\\])*+\"|/\\*\\*.*?\\*/", "");
-    return Manual.found("(?<![.\\w])(\\w+)", code).collect(toSet());
+    var calls = Manual.found("(?<![.\\w])((?<=::)\\w+|\\w+(?=\\())", code).map(it -> it + "()");
+    return Stream.concat(Manual.found("(?<![.\\w])(\\w+)", code), calls).collect(toSet());
   }
 
   private static boolean isTest(MethodTree method) {
@@ -98,7 +100,7 @@ record SnippetHost(JavaSource source, Map<String, Span> snippets) {
 
   private static Stream<String> name(Tree member) {
     return switch (member) {
-      case MethodTree it -> Stream.of(it.getName().toString());
+      case MethodTree it -> Stream.of(it.getName() + "()");
       case VariableTree it -> Stream.of(it.getName().toString());
       case ClassTree it -> Stream.of(it.getSimpleName().toString());
       default -> Stream.empty();
