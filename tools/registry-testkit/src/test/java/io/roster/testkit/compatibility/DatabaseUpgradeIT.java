@@ -1,5 +1,6 @@
 package io.roster.testkit.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.roster.testkit.compatibility.bank.BankClient;
@@ -7,16 +8,22 @@ import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces the nodes of a cluster on PostgreSQL one by one, while a released client calls. */
+/** Replaces the nodes of a cluster on a database one by one, while a released client calls. */
 @Tag("compatibility")
 @Requires(Requirement.POSTGRES)
 @Timeout(value = 15, unit = MINUTES)
@@ -28,10 +35,55 @@ class DatabaseUpgradeIT {
 
   @Test
   void no_call_fails_in_an_upgrade_with_a_restart_of_an_old_node_and_a_rollback() throws Exception {
+    try (var server = LocalPostgres.start()) {
+      upgradeAndRollBack(server.url());
+    }
+  }
+
+  /** The first new node migrates the tables while the old node serves. */
+  @Test
+  @Tag("slow")
+  void no_call_fails_if_postgresql_has_schema_2() throws Exception {
+    try (var server = LocalPostgres.start()) {
+      execute(server.url(), new String(ofRelease2("postgresql.sql.gz"), UTF_8));
+      upgradeFromSchema2(server.url());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void no_call_fails_if_sqlite_has_schema_2(@TempDir Path folder) throws Exception {
+    upgradeFromSchema2(
+        "jdbc:sqlite:" + Files.write(folder.resolve("bank.db"), ofRelease2("sqlite.db.gz")));
+  }
+
+  private void upgradeFromSchema2(String store) throws Exception {
+    // The recorded cluster has other workers, and the addresses of its own nodes.
+    execute(store, "UPDATE roster_clusters SET name = 'recorded'");
+
+    upgradeAndRollBack(store);
+
+    execute(store, "DELETE FROM roster_patches"); // Only schema 3 has this table.
+  }
+
+  private static byte[] ofRelease2(String name) throws IOException {
+    var file = Path.of("../registry-cluster-tests/src/test/resources/released-data/da538fa2", name);
+    try (var in = new GZIPInputStream(Files.newInputStream(file))) {
+      return in.readAllBytes();
+    }
+  }
+
+  private static void execute(String store, String sql) throws SQLException {
+    try (var connection = DriverManager.getConnection(store);
+        var statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  private void upgradeAndRollBack(String store) throws Exception {
     Build release = Build.lastRelease();
-    try (var server = LocalPostgres.start();
-        var lab = Lab.withBank("database-upgrade")) {
-      lab.setOption("roster.store", server.url());
+    try (var lab = Lab.withBank("database-upgrade")) {
+      lab.setOption("roster.store", store);
       for (var name : NODES) {
         start(lab, release, name);
       }
