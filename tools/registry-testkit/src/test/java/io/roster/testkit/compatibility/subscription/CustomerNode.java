@@ -1,6 +1,5 @@
 package io.roster.testkit.compatibility.subscription;
 
-
 import com.google.gson.JsonElement;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
