@@ -42,11 +42,6 @@ public interface ClientPort {
       return "";
     }
 
-    /** The version that the client and this node share, or zero without a network. */
-    default int protocol() {
-      return 0;
-    }
-
     /** Whether nothing has arrived for several of the client's heartbeats. */
     default boolean isSilent() {
       return false;

@@ -1,6 +1,7 @@
 package io.roster.node.admin;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
@@ -127,19 +128,11 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
   }
 
   private Object finishUpgrade(Request request) throws InterruptedException, ExecutionException {
-    var done = new LinkedHashMap<String, Object>();
     try {
-      var log = new VersionUpgrade(parts);
-      if (log.isPending()) {
-        done.put("version", log.finish(gone(request)));
-      }
-      if (done.isEmpty() && parts.logVersion().isPresent()) {
-        done.put("version", ClusterFeature.NEWEST); // The reply to an earlier try may be lost.
-      } else if (done.isEmpty()) {
-        return Answer.conflict("expected an upgrade that waits, got: none");
-      }
-      done.put("finishing", true);
-      return done;
+      new VersionUpgrade(parts).finish(gone(request));
+      return parts.logVersion().isPresent()
+          ? ImmutableMap.of("version", ClusterFeature.NEWEST, "finishing", true)
+          : ImmutableMap.of("finishing", true);
     } catch (IllegalStateException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
     }

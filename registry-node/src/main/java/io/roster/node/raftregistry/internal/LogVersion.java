@@ -80,17 +80,25 @@ public final class LogVersion {
    */
   public static Optional<String> obstacle(
       LogStatus status, List<Member> members, Collection<String> gone) {
+    return olderMembers(members, gone).or(() -> missingVoters(status, members));
+  }
+
+  /** Names the members that run an older version, or may return with it. */
+  public static Optional<String> olderMembers(List<Member> members, Collection<String> gone) {
     List<NodeName> old =
         members.stream()
             .filter(it -> isOld(it) && it.state() != MemberState.LEFT)
             .filter(it -> it.isUp() || !gone.contains(it.id().name().value()))
             .map(it -> it.id().name())
             .toList();
-    if (!old.isEmpty()) {
-      return Optional.of(
-          "expected all nodes to have version %d, got: an older one on %s. Upgrade them, or pass --gone for a dead node that will not return"
-              .formatted(ClusterFeature.NEWEST, old));
-    }
+    return old.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "expected all nodes to have version %d, got: an older one on %s. Upgrade them, or pass --gone for a dead node that will not return"
+                .formatted(ClusterFeature.NEWEST, old));
+  }
+
+  private static Optional<String> missingVoters(LogStatus status, List<Member> members) {
     List<NodeName> up = members.stream().filter(Member::isUp).map(it -> it.id().name()).toList();
     List<NodeName> missing =
         status.voters().stream()

@@ -99,16 +99,12 @@ final class Lab implements AutoCloseable {
     Collections.swap(programs, programs.size() - 2, programs.size() - 1);
   }
 
-  void compilePackageOf(Class<?> member) throws IOException {
-    compilePackageOf(member, Build.lastRelease());
-  }
-
-  void compilePackageOf(Class<?> member, Build release) throws IOException {
+  private void compilePackageOf(Class<?> member) throws IOException {
     var source = Path.of("src/test/java", member.getPackageName().split("\\."));
     try (var files = Files.list(source)) {
       var sources = files.filter(file -> !file.endsWith("package-info.java")).toList();
       var jar = folder.resolve(source.getFileName() + ".jar");
-      programs.add(Jars.compile(sources, withPrograms(release), jar).toString());
+      programs.add(Jars.compile(sources, withPrograms(Build.lastRelease()), jar).toString());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.roster.testkit.compatibility;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.common.internal.SourceCommit;
 import io.roster.testkit.compatibility.service.ServiceClient;
@@ -36,6 +37,7 @@ class LeaseUpgradeIT {
       startAll(lab);
 
       replaceAll(lab, Build.current());
+      node("a").admin().json("POST /finish-upgrade", "");
 
       // Only renewals by new nodes can keep the lease for so long.
       whileRunning("a time to live").during(LeaseHolder.TIME_TO_LIVE).until(() -> true);
@@ -92,6 +94,10 @@ class LeaseUpgradeIT {
       check(build.label() + "-" + name);
       if (build.equals(Build.current())) {
         awaitCommits(name);
+        if (!name.equals(NODES.getLast())) {
+          assertThat(node(name).admin().send("POST /finish-upgrade", "").body())
+              .contains("an older one on");
+        }
       }
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Compares this checkout with the released commits. {@code bash .ci/compatibility} builds them and
- * runs the integration tests.
+ * Compares this checkout with the last release. {@code bash .ci/compatibility} builds that and runs
+ * the integration tests.
  */
 @NullMarked
 package io.roster.testkit.compatibility;

@@ -46,11 +46,6 @@ final class ClientSessions {
     }
 
     @Override
-    public int protocol() {
-      return lane.protocol();
-    }
-
-    @Override
     public String address() {
       return lane.channel.remoteAddress() instanceof InetSocketAddress peer
           ? NetUtil.toAddressString(peer.getAddress())

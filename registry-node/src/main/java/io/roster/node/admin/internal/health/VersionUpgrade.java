@@ -1,7 +1,5 @@
 package io.roster.node.admin.internal.health;
 
-import static com.google.common.base.Preconditions.checkState;
-
 import io.roster.net.membership.Member;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.node.admin.Doctor;
@@ -17,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 public record VersionUpgrade(NodeParts parts) {
 
   /** Whether the voters' log has an older version than this node. */
-  public boolean isPending() {
+  private boolean isPending() {
     return parts.logVersion().filter(it -> it.current() < ClusterFeature.NEWEST).isPresent();
   }
 
@@ -61,21 +59,28 @@ public record VersionUpgrade(NodeParts parts) {
   }
 
   /**
-   * Commits this node's version to the log, and returns it.
+   * Commits this node's version to the log, if there is one and it lacks that version.
    *
    * @param gone the names of dead members that will not return
    * @throws IllegalStateException if a node is older, a voter is missing, or the voters fail
    */
-  public int finish(List<String> gone) throws InterruptedException, ExecutionException {
-    var obstacle =
-        LogVersion.obstacle(parts.logStatus().orElseThrow(), parts.membership().members(), gone);
-    checkState(obstacle.isEmpty(), obstacle.orElse(""));
-    return switch (parts.logVersion().orElseThrow().raise().get()) {
-      case RegistryDecision.Refused(String cause) -> throw new IllegalStateException(cause);
-      case RegistryDecision.Unknown(String cause) ->
-          throw new IllegalStateException(
-              cause + ". The upgrade may still take effect, so do not roll back; try again");
-      default -> ClusterFeature.NEWEST;
-    };
+  public void finish(List<String> gone) throws InterruptedException, ExecutionException {
+    List<Member> members = parts.membership().members();
+    if (parts.logVersion().isEmpty()) {
+      LogVersion.olderMembers(members, gone).ifPresent(VersionUpgrade::refuse);
+    } else if (isPending()) {
+      LogVersion.obstacle(parts.logStatus().orElseThrow(), members, gone)
+          .ifPresent(VersionUpgrade::refuse);
+      switch (parts.logVersion().orElseThrow().raise().get()) {
+        case RegistryDecision.Refused(String cause) -> refuse(cause);
+        case RegistryDecision.Unknown(String cause) ->
+            refuse(cause + ". The upgrade may still take effect, so do not roll back; try again");
+        default -> {}
+      }
+    }
+  }
+
+  private static void refuse(String reason) {
+    throw new IllegalStateException(reason);
   }
 }

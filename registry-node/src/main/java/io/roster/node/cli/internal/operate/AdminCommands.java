@@ -17,7 +17,6 @@ import io.roster.node.cli.internal.workers.ExportCommand;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.names.internal.history.ClaimHolder;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -243,8 +242,8 @@ public final class AdminCommands {
   @Command(
       name = "finish-upgrade",
       description = {
-        "Ends an upgrade, after which nodes of earlier versions are refused for good.",
-        "It raises the version of the voters' log.",
+        "Ends an upgrade, after which a cluster with voters cannot be rolled back.",
+        "It raises the version of the voters' log. Without voters, it only checks the nodes' versions.",
         "Exits with 1 if an old node is up, or a voter is missing."
       })
   static int finishUpgrade(
@@ -261,14 +260,10 @@ public final class AdminCommands {
   }
 
   private static String describeUpgrade(JsonObject reply) {
-    var lines = new ArrayList<String>();
-    if (reply.has("version")) {
-      lines.add(
-          "the cluster has version "
-              + reply.get("version")
-              + "; nodes of earlier versions are refused");
-    }
-    return String.join(System.lineSeparator(), lines);
+    return reply.has("version")
+        ? "the cluster has version %s; nodes of earlier versions are refused"
+            .formatted(reply.get("version"))
+        : "all nodes are upgraded; without voters, there is nothing else to finish";
   }
 
   @Command(
