@@ -57,8 +57,13 @@ final class PeerMessages {
   /** Call it on the names thread. */
   void send(List<NodeId> peers, NamesMessage message) {
     var frame = frame(message);
+    // A restarted peer could take an old reply for the reply to a question with the same number.
+    boolean needsIncarnation =
+        message instanceof NamesMessage.OfLog || message instanceof NamesMessage.Doubt;
     for (var peer : peers) {
-      var _ = writes.send(peer, frame);
+      if (!needsIncarnation || transport.isLinked(peer)) {
+        var _ = writes.send(peer, frame);
+      }
     }
   }
 
