@@ -17,9 +17,6 @@ import org.apache.commons.csv.CSVRecord;
 /** Turns the text of an input into posts, and reports the rows that it skips. */
 final class ChatParser {
 
-  /** Includes the byte order marks of concatenated files. */
-  private static final CharMatcher SPACE = CharMatcher.whitespace().or(CharMatcher.is('\uFEFF'));
-
   /** The characters of the line under a header. */
   private static final CharMatcher RULE = CharMatcher.anyOf("-=+:");
 
@@ -45,11 +42,13 @@ final class ChatParser {
   }
 
   ChatInput parse(String text) throws IOException {
+    // Each of several concatenated files can begin with a byte order mark.
+    String lines = text.replace("\r\n", "\n").replace("\n\uFEFF", "\n");
     // An accent can be one character or two. Both spellings must name the same room.
-    String normal = Normalizer.normalize(text.replace("\r\n", "\n"), Normalizer.Form.NFC);
+    String normal = Normalizer.normalize(lines, Normalizer.Form.NFC);
     try (var rows = CSVParser.parse(normal, format)) {
       for (CSVRecord row : rows) {
-        read(row.stream().map(SPACE::trimFrom).toList());
+        read(row.stream().map(CharMatcher.whitespace()::trimFrom).toList());
         line = rows.getCurrentLineNumber() + 1;
       }
     } catch (UncheckedIOException _) {

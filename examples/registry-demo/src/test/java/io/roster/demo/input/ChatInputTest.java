@@ -103,6 +103,14 @@ class ChatInputTest {
   }
 
   @Test
+  void concatenated_csv_files_with_byte_order_marks_give_only_their_posts() throws IOException {
+    String one = "\uFEFF\"room\",\"user\",\"text\"\r\n\"a\",\"ann\",\"hi\"\r\n";
+    var file = Files.writeString(folder.resolve("chat.csv"), one + one);
+
+    assertThat(ChatInput.read(file, Optional.empty(), notes::add).rooms()).containsOnlyKeys("a");
+  }
+
+  @Test
   void a_skipped_row_and_a_text_in_quotes_get_a_note() throws IOException {
     assertThat(texts(parse("\nroom\tuser\ttext\na\tann\t\"hi\"\n"))).containsExactly("\"hi\"");
     assertThat(notes)
