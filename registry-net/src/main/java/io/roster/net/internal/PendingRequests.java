@@ -17,20 +17,11 @@ import java.util.function.Supplier;
 public final class PendingRequests<P, R> {
 
   private final Map<Long, Request<P, R>> requests = new ConcurrentHashMap<>();
-  private final AtomicLong lastId;
+  private final AtomicLong lastId = new AtomicLong();
 
   public record Call<R>(long id, CompletableFuture<R> result) {}
 
   private record Request<P, R>(P peer, Supplier<R> noReply, Consumer<R> onReply) {}
-
-  public PendingRequests() {
-    this(0);
-  }
-
-  /** The ids start after {@code lastId}. */
-  public PendingRequests(long lastId) {
-    this.lastId = new AtomicLong(lastId);
-  }
 
   /** Returns the id. {@code noReply} gives the result of the request if it is abandoned. */
   public long add(P peer, Supplier<R> noReply, Consumer<R> onReply) {

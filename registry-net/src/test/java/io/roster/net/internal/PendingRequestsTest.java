@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PendingRequestsTest {
-  private final PendingRequests<String, String> pending = new PendingRequests<>(13);
+  private final PendingRequests<String, String> pending = new PendingRequests<>();
   private final List<String> replies = new ArrayList<>();
 
   @Test
@@ -21,6 +21,9 @@ class PendingRequestsTest {
 
   @Test
   void the_loss_of_a_peer_ends_only_its_requests_and_the_oldest_first() {
+    for (int i = 0; i < 13; i++) { // The next ids then wrap around in a hash table.
+      pending.complete(pending.add("a", () -> "lost", _ -> {}), "done");
+    }
     var other = pending.add("b", "stopped");
     List.of("1", "2", "3").forEach(it -> pending.add("a", () -> it, replies::add));
 

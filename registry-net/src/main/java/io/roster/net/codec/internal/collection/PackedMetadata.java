@@ -42,8 +42,9 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
    * Returns a copy that every codec accepts. The caller has limited the size of {@code metadata}.
    *
    * <p>A lone surrogate becomes a question mark, as it does in Protobuf. Keys beyond the limit of
-   * {@link Collisions} are left out. Requests with such keys are refused, but a name from an early
-   * * release can still have them, and one such name must not fail the lists of all clients.
+   * {@link Collisions} are left out. Requests with such keys are refused, but a name that an early
+   * release has stored can still have them, and one such name must not fail the lists of all
+   * clients.
    */
   public static Map<String, String> copyOf(Map<String, String> metadata) {
     PackedMetadata packed = pack(sorted(metadata));

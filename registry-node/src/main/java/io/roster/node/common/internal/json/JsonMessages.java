@@ -137,8 +137,8 @@ public final class JsonMessages {
   }
 
   /**
-   * The value under {@code key} in a response of the admin port. A node of cluster version 9 shows
-   * the private fields of protobuf messages there, and adds a readable copy under another key.
+   * The value under {@code key} in a response of the admin port. A node of release 7 shows the
+   * private fields of protobuf messages there, and adds a readable copy under another key.
    */
   public static JsonElement readable(JsonObject body, String key) {
     return body.get(body.has(key + "ByFields") ? key + "ByFields" : key);

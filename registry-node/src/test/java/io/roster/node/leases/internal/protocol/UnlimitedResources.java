@@ -5,6 +5,7 @@ import io.roster.core.identity.Pid;
 import io.roster.node.names.internal.turns.LineTable;
 import java.util.Optional;
 
+/** Gives each lease a pid, and refuses nothing. */
 public final class UnlimitedResources implements LeaseResources {
   private final NodeId node;
   private long serial;
