@@ -150,7 +150,7 @@ final class FleetAssembly {
     base.loop.execute(() -> Reflection.initialize(Mail.class));
 
     events.start();
-    new WorkerFinder(delivery.addresses, delivery.locator).install();
+    new WorkerFinder(delivery.addresses, delivery.locator, base.store).install();
     return fleet;
   }
 

@@ -31,11 +31,6 @@ import java.util.function.Supplier;
 record ShardHost(ShardAssembly base, Supplier<DeliveryAssembly> delivery)
     implements ShardEnvironment, Router.Host {
   @Override
-  public boolean isJoining() {
-    return base.store.isJoining();
-  }
-
-  @Override
   public NodeId self() {
     return base.self;
   }

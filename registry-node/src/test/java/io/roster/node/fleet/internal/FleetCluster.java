@@ -45,6 +45,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreDemand;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.wire.ShardWire;
@@ -97,6 +98,9 @@ final class FleetCluster implements AutoCloseable {
 
   /** For the nodes that start next. */
   Optional<ConversionMarker.Source> conversionMarker = Optional.empty();
+
+  /** For the nodes that start next. */
+  StoreDemand demand = StoreDemand.NONE;
 
   /** Whether gossip sees the nodes of the other side. */
   private volatile boolean isReconnected;
@@ -623,6 +627,11 @@ final class FleetCluster implements AutoCloseable {
                 .map(it -> it.id)
                 .collect(Collectors.toSet()));
       }
+    }
+
+    @Override
+    public StoreDemand demand() {
+      return demand;
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class StoreReader {
    * @param none the result of an empty store
    */
   <T> T find(StoreClient.Query<T> query, T none) {
-    if (!source.isJoining() && source.isDormant()) {
+    if (source.isDormant()) {
       return none;
     }
     return read(store -> Optional.of(query.on(store)), Optional.<T>empty())

@@ -126,9 +126,12 @@ final class DirectorySync {
     }
   }
 
-  /** Envelopes wait for a shard. A declared worker may not exist. */
+  /**
+   * Envelopes wait for a shard. A declared worker may not exist. While the router is paused, a
+   * lookup could overtake the declaration.
+   */
   void onHolding(ShardId shard) {
-    if (shard.isDeclared() && directory.find(shard).isEmpty()) {
+    if (shard.isDeclared() && directory.find(shard).isEmpty() && !router.isPaused()) {
       seek(shard);
     }
   }

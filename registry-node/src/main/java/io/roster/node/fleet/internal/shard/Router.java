@@ -55,6 +55,7 @@ public final class Router {
   private final AtomicInteger held = new AtomicInteger();
   private final AtomicLong everHeld = new AtomicLong();
   private volatile Supplier<Optional<String>> refusal = Optional::empty;
+  private volatile boolean isPaused;
 
   public Router(NodeId self, LocalShards shards, Host host) {
     this.self = self;
@@ -80,7 +81,7 @@ public final class Router {
 
   /** The ownership that gets the envelopes for a shard now. */
   public Optional<Ownership> target(ShardId shard) {
-    return Optional.ofNullable(routes.get(shard)).map(route -> route.target);
+    return Optional.ofNullable(routes.get(shard)).map(route -> isPaused ? null : route.target);
   }
 
   /** The owner of {@code ownership} takes envelopes. */
@@ -147,6 +148,19 @@ public final class Router {
             route.remove();
           }
         });
+  }
+
+  /** Holds the envelopes for all shards, until the first tick after {@link #resume}. */
+  public void pause() {
+    isPaused = true;
+  }
+
+  public void resume() {
+    isPaused = false;
+  }
+
+  public boolean isPaused() {
+    return isPaused;
   }
 
   /** Fails the envelopes that wait for a shard that does not exist, and forgets it. */
@@ -232,7 +246,7 @@ public final class Router {
 
     private boolean trySend(ShardEnvelope envelope) {
       Ownership to = target;
-      if (to == null || flushing != null) {
+      if (to == null || flushing != null || isPaused) {
         return false;
       }
       if (to.isOwnedBy(self)) {

@@ -32,11 +32,6 @@ public interface ShardEnvironment extends Shard.Host {
     return false;
   }
 
-  /** Whether the node has yet to join its store. Messages then wait, even without a quorum. */
-  default boolean isJoining() {
-    return false;
-  }
-
   /** Whether a leaving node has to keep this shard for now. */
   default boolean isNeeded(ShardId shard) {
     return false;

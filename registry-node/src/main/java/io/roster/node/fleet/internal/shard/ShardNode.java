@@ -60,7 +60,8 @@ public final class ShardNode implements WorkingSide.Host {
     lifecycle = new ShardLifecycle(shards, directory, sync, requests, host, this::handovers);
     handovers = new Handovers(placement, shards, sync, lifecycle, host);
     balancer = new ShardBalancer(placement, directory, shards, sync, lifecycle, handovers, host);
-    router.refuseWhile(() -> host.side().cutOff().filter(_ -> !host.isJoining()));
+    // The messages of a node that is joining wait, even without a quorum.
+    router.refuseWhile(() -> host.side().cutOff().filter(_ -> !router.isPaused()));
   }
 
   private ShardLifecycle lifecycle() {

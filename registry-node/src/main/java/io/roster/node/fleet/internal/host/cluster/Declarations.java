@@ -56,7 +56,10 @@ public final class Declarations {
   private final ListMultimap<ProcessName, Waiting> waiting = ArrayListMultimap.create();
   private final Map<ProcessName, Promised> promised = new HashMap<>();
 
-  /** The requests from before this node has joined the store. */
+  /**
+   * The requests from before this node has joined the store. The router is paused until they are
+   * performed, so that no message overtakes them.
+   */
   private final Queue<FleetRequest> early = new ArrayDeque<>();
 
   public Declarations(
@@ -80,6 +83,9 @@ public final class Declarations {
     this.changes = changes;
     this.store = store;
     this.timeout = timeout;
+    if (store.isJoining()) {
+      router.pause();
+    }
   }
 
   /** Thread-safe. */
@@ -110,6 +116,9 @@ public final class Declarations {
   public void tick() {
     while (!early.isEmpty() && !store.isJoining()) {
       perform(early.remove());
+    }
+    if (router.isPaused() && !store.isJoining()) {
+      loop.execute(router::resume); // behind the requests that are still on their way to the part
     }
   }
 

@@ -8,6 +8,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.named.NameCalls;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ServerRef;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.concurrent.CompletionStage;
  * Finds workers for the operations by global name, because the name store has none. It wakes an
  * idle worker, but creates none. Thread-safe.
  */
-public record WorkerFinder(ShardAddresses addresses, WorkerLocator locator) {
+public record WorkerFinder(ShardAddresses addresses, WorkerLocator locator, StoreHost store) {
 
   /** Short, because such a name is probably free. */
   private static final Duration UNKNOWN_WAIT = Duration.ofMillis(500);
@@ -39,12 +40,13 @@ public record WorkerFinder(ShardAddresses addresses, WorkerLocator locator) {
         .orElseGet(() -> completedFuture(Optional.empty()));
   }
 
-  /** The router looks an unknown declared worker up in the store. */
+  /** The router looks an unknown declared worker up in the store, unless the node is joining. */
   private CompletionStage<Optional<Pid>> findNewlyDeclared(
       ProcessName name, Optional<Pid> gone, Duration budget) {
-    return addresses.types().aliases().stream()
-            .map(addresses.types()::get)
-            .allMatch(type -> type == null || type.isPerId())
+    return store.isJoining()
+            || addresses.types().aliases().stream()
+                .map(addresses.types()::get)
+                .allMatch(type -> type == null || type.isPerId())
         ? completedFuture(Optional.empty())
         : find(
             ShardId.declared(name), name, gone, Comparators.min(budget.dividedBy(8), UNKNOWN_WAIT));
@@ -53,7 +55,6 @@ public record WorkerFinder(ShardAddresses addresses, WorkerLocator locator) {
   private CompletionStage<Optional<Pid>> find(
       ShardId shard, ProcessName name, Optional<Pid> gone, Duration limit) {
     if (!limit.isPositive() || addresses.otherOwner(name).isPresent()) {
-
       return completedFuture(Optional.empty());
     }
     var located = new CompletableFuture<CallResult<Pid>>();

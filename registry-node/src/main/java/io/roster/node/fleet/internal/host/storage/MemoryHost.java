@@ -139,7 +139,7 @@ public final class MemoryHost implements StoreHost {
 
   @Override
   public boolean isDormant() {
-    return demand.isDormant();
+    return !isJoining && demand.isDormant();
   }
 
   @Override
@@ -154,7 +154,7 @@ public final class MemoryHost implements StoreHost {
       conversion.poll(() -> loop.execute(() -> {}));
     }
     if (isJoining
-        && (knowsOpenShard() || (mayDecide && (isDormant() || conversion.isFinished())))) {
+        && (knowsOpenShard() || (mayDecide && (demand.isDormant() || conversion.isFinished())))) {
       isJoining = false;
       loop.tickSoon();
     }
@@ -216,7 +216,7 @@ public final class MemoryHost implements StoreHost {
   }
 
   public Optional<MemoryStatus> status() {
-    if (isDormant()) {
+    if (demand.isDormant()) {
       return Optional.of(EMPTY);
     }
     return store
@@ -235,7 +235,7 @@ public final class MemoryHost implements StoreHost {
   }
 
   public void acceptLoss() {
-    if (isDormant()) {
+    if (demand.isDormant()) {
       return;
     }
     try {
@@ -280,7 +280,7 @@ public final class MemoryHost implements StoreHost {
   @Override
   public void tick() {
     join();
-    if (isDormant()) {
+    if (demand.isDormant()) {
       var _ = loop.restIf(!isJoining);
       return;
     }

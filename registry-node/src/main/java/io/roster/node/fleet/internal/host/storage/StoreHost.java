@@ -25,7 +25,7 @@ public interface StoreHost {
   /** Starts the store if it is dormant, and then waits for it, for a limited time. */
   default void require() {}
 
-  /** See {@link StoreDemand#isDormant}. */
+  /** See {@link StoreDemand#isDormant}. False while joining, because a seed may have workers. */
   default boolean isDormant() {
     return false;
   }
