@@ -83,7 +83,7 @@ final class MemberKeeper {
     self = membership.self().id();
     stores =
         new MemberStores(
-            membership, () -> checkedGuards().ofNames(), () -> checkedGuards().ofRecords());
+            membership, () -> checkedGuards().ofNames(), () -> checkedGuards().ofWorkers());
     port = new MemberPort(self.name(), options.security(), ticker, MemberAttributes::refusal);
     copies = new Copies(self.name());
     thread =

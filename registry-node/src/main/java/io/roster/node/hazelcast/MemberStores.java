@@ -23,9 +23,9 @@ final class MemberStores {
   MemberStores(
       Membership membership,
       Supplier<@Nullable String> ofNames,
-      Supplier<@Nullable String> ofRecords) {
+      Supplier<@Nullable String> ofWorkers) {
     names = new HazelcastNameStore(HazelcastConfigs.NAMES_MAP, ofNames);
-    partitions = new HazelcastPartitions(membership, ofRecords, migrations);
+    partitions = new HazelcastPartitions(membership, ofWorkers, migrations);
     maps = List.of(names.map(), partitions.batches);
   }
 

@@ -29,7 +29,7 @@ public final class StoreGuards {
   private final Quarantine quarantine;
   private final Exclusions exclusions;
   private final ViewGuard names;
-  private final ViewGuard records;
+  private final ViewGuard workers;
 
   public StoreGuards(
       Membership membership,
@@ -42,7 +42,7 @@ public final class StoreGuards {
     this.returned = new ReturnedNodes(ticker);
     this.exclusions = new Exclusions(ticker);
     this.names = new ViewGuard(membership, instance, this::decidesNames);
-    this.records = new ViewGuard(membership, instance, ViewGuard::isMostOf);
+    this.workers = new ViewGuard(membership, instance, ViewGuard::isMostOf);
   }
 
   /** Called when a view has changed, before the next operation uses it. */
@@ -70,11 +70,11 @@ public final class StoreGuards {
   }
 
   /** A merge saves the records after the cluster has left its active state. */
-  public @Nullable String ofRecords() {
+  public @Nullable String ofWorkers() {
     if (quarantine.standsAside()) {
       return ASIDE;
     }
-    String reason = records.get();
+    String reason = workers.get();
     try {
       var active =
           HazelcastInternals.ifRunning(instance.get()).filter(HazelcastInternals::isActive);
