@@ -80,6 +80,9 @@ public final class Directory {
 
   /** Takes an ownership from another node. Returns whether it is newer. */
   boolean merge(Ownership ownership) {
+    if (hasTombstone(ownership)) {
+      return false;
+    }
     Ownership known = ownerships.get(ownership.shard());
     boolean isNewer =
         known == null
