@@ -127,6 +127,10 @@ class RegistryFormatFuzzTest {
 
   private static final List<RegistryChange> CHANGES_9 = List.of(new RegistryChange.VersionSet(9));
 
+  /** What version 10 adds. */
+  private static final List<RegistryDecision> DECISIONS_10 =
+      List.of(new RegistryDecision.Cancelled());
+
   /**
    * Disks keep these bytes, so the file of a released version never changes. A new record or
    * component belongs to a new version, and to a file of its own.
@@ -135,7 +139,8 @@ class RegistryFormatFuzzTest {
   void every_record_keeps_its_bytes() throws IOException {
     assertThat(Iterables.concat(COMMANDS, COMMANDS_9))
         .hasSameSizeAs(RegistryCommand.class.getPermittedSubclasses());
-    assertThat(DECISIONS).hasSameSizeAs(RegistryDecision.class.getPermittedSubclasses());
+    assertThat(Iterables.concat(DECISIONS, DECISIONS_10))
+        .hasSameSizeAs(RegistryDecision.class.getPermittedSubclasses());
     assertThat(Iterables.concat(CHANGES, CHANGES_9))
         .hasSameSizeAs(RegistryChange.class.getPermittedSubclasses());
     assertThat(ITEMS).hasSameSizeAs(SnapshotItem.class.getPermittedSubclasses());
@@ -152,6 +157,7 @@ class RegistryFormatFuzzTest {
         Stream.concat(
             COMMANDS_9.stream().map(RegistryFormat.COMMANDS::encode),
             CHANGES_9.stream().map(RegistryFormat.CHANGES::encode)));
+    assertBytes("registry-log-10.hex", DECISIONS_10.stream().map(RegistryFormat.DECISIONS::encode));
   }
 
   private static void assertBytes(String file, Stream<ByteString> records) throws IOException {
@@ -166,6 +172,7 @@ class RegistryFormatFuzzTest {
     fuzz(RegistryFormat.CHANGES, CHANGES);
     fuzz(RegistryFormat.COMMANDS, COMMANDS_9);
     fuzz(RegistryFormat.CHANGES, CHANGES_9);
+    fuzz(RegistryFormat.DECISIONS, DECISIONS_10);
   }
 
   private static <T> void fuzz(RegistryWire<T> format, List<T> samples) {
