@@ -102,11 +102,11 @@ class OwnProcessesIT {
   }
 
   @Test
-  void the_command_takes_standard_protobuf_json_and_prints_fields() {
+  void the_command_takes_and_prints_standard_protobuf_json() {
     open("room/echo", Room::new);
 
     assertThat(run(a, "call room/echo echo {\"at\":\"1970-01-01T00:00:02Z\"} --timeout=60000"))
-        .isEqualTo("{\"seconds\":2}");
+        .isEqualTo("\"1970-01-01T00:00:02Z\"");
   }
 
   @Test
