@@ -71,7 +71,7 @@ class ToolboxOverLoopbackIT extends ToolboxContract {
           assertThat(roster(0, "rpc", "types")).containsPattern("puppet +[A-Z]");
           assertThat(roster(0, "rpc", "call", "there", "run", "\"hi\""))
               .contains("\"hi on there\"");
-          assertThat(roster(1, "rpc", "call", "there", "run", "throw")).contains("disk full");
+          assertThat(roster(1, "rpc", "call", "there", "run", "\"throw\"")).contains("disk full");
           assertThat(roster(0, "groups")).containsPattern("default +cli +1 +1");
           assertThat(roster(0, "groups", "cli")).contains(self.pid().toString());
           assertThat(roster(0, "topics")).containsPattern("cli +1");

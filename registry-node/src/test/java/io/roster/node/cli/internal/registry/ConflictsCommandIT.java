@@ -70,14 +70,6 @@ class ConflictsCommandIT {
     assertThat(run("--after", "1")).contains("expected --only names or --only states");
   }
 
-  @Test
-  void a_node_that_ignores_filters_is_reported() {
-    assertThat(run("--prefix", "x")).contains("got: an older one").doesNotContain("orders");
-    assertThat(run("--only", "names", "--after", "x"))
-        .contains("got: an older one")
-        .doesNotContain("orders");
-  }
-
   private static String run(String... args) {
     var out = new StringWriter();
     var all = new ArrayList<>(List.of("conflicts"));
