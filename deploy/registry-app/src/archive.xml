@@ -58,6 +58,9 @@
         <exclude>io.roster:registry-harness</exclude>
         <exclude>io.roster:registry-testkit</exclude>
         <exclude>org.webjars:*</exclude>
+        <exclude>org.apache.commons:commons-csv</exclude>
+        <exclude>commons-io:commons-io</exclude>
+        <exclude>commons-codec:commons-codec</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -69,6 +72,9 @@
         <include>io.roster:registry-harness</include>
         <include>io.roster:registry-testkit</include>
         <include>org.webjars:echarts</include>
+        <include>org.apache.commons:commons-csv</include>
+        <include>commons-io:commons-io</include>
+        <include>commons-codec:commons-codec</include>
       </includes>
     </dependencySet>
     <dependencySet>
