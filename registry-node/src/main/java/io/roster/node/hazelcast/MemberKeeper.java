@@ -351,7 +351,7 @@ final class MemberKeeper {
   /** None while a member is too old, because any other could be in its cluster. */
   private List<InetSocketAddress> readyAddresses() {
     var members = membership.members();
-    if (!Founding.oldMembers(members).isEmpty()) {
+    if (Founding.oldMembers(members).isPresent()) {
       return List.of();
     }
     return members.stream()

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OldMembersIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final String REMEDY = "upgrade that node to release 7 first";
+  private static final String REMEDY = ClusterFeature.REMEDY;
 
   private final InMemoryCluster cluster = new InMemoryCluster();
 

@@ -60,7 +60,7 @@ record ReleasedWorkers(TestCluster cluster, Release release, String source) {
   void assertWhole() throws Exception {
     assertStatesOfRelease1(cluster);
     assertStates();
-    // Nobody has called a diary yet, so the cluster has to find their work by itself.
+    // No call has started these workers, so the cluster must find their pending work in the store.
     eventually(() -> assertThat(storedLines()).isEqualTo(expectedLines()));
     assertTimersContinue();
     assertDeadLetters();

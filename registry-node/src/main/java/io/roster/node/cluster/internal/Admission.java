@@ -5,7 +5,6 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.internal.netty.LinkProblem;
 import io.roster.net.transport.internal.netty.NettyTransport;
-import io.roster.net.wire.ClusterFeature;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -47,7 +46,7 @@ public final class Admission {
           membership.members().stream()
               .filter(member -> member.isUp() && !member.id().name().equals(self))
               .toList();
-      Optional<String> tooOld = tooOld(others);
+      Optional<String> tooOld = OldNodes.refusal(others.stream());
       if (isIn || tooOld.isPresent()) {
         return tooOld;
       }
@@ -60,18 +59,6 @@ public final class Admission {
       }
       Thread.sleep(INTERVAL);
     }
-  }
-
-  static Optional<String> tooOld(List<Member> others) {
-    List<NodeName> old =
-        others.stream()
-            .filter(member -> member.metadata().protocols().newest() < ClusterFeature.OLDEST)
-            .map(member -> member.id().name())
-            .toList();
-    return Optional.of(
-            "expected nodes of version %d or later, got: an older one on %s. %s"
-                .formatted(ClusterFeature.OLDEST, old, ClusterFeature.REMEDY))
-        .filter(_ -> !old.isEmpty());
   }
 
   /** A node is refused if links to all {@code others} failed, at least one by a refusal. */

@@ -1,11 +1,11 @@
 package io.roster.node.hazelcast.internal;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
-import io.roster.net.wire.ClusterFeature;
+import io.roster.node.cluster.internal.OldNodes;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides whether a node starts its Hazelcast member.
@@ -25,7 +25,7 @@ public enum Founding {
   OTHER_VERSION;
 
   public static Founding decide(NodeId self, HazelcastVersion version, List<Member> members) {
-    if (!oldMembers(members).isEmpty()) {
+    if (oldMembers(members).isPresent()) {
       return WAIT;
     }
     var up = members.stream().filter(Member::isUp).toList();
@@ -45,14 +45,10 @@ public enum Founding {
         .orElse(OFFER);
   }
 
-  /** The nodes that run a member with which this release must not share a cluster. */
-  public static List<NodeName> oldMembers(List<Member> members) {
-    return members.stream()
-        .filter(member -> member.isUp() && member.metadata().arbiterReady())
-        .filter(member -> member.metadata().protocols().newest() < ClusterFeature.OLDEST)
-        .map(member -> member.id().name())
-        .sorted()
-        .toList();
+  /** Present while a node runs a member with which this release must not share a cluster. */
+  public static Optional<String> oldMembers(List<Member> members) {
+    return OldNodes.refusal(
+        members.stream().filter(member -> member.isUp() && member.metadata().arbiterReady()));
   }
 
   /**

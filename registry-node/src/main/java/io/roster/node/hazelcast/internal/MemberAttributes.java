@@ -3,6 +3,7 @@ package io.roster.node.hazelcast.internal;
 import com.google.common.primitives.Ints;
 import io.roster.core.identity.NodeId;
 import io.roster.net.wire.ClusterFeature;
+import io.roster.node.cluster.internal.OldNodes;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,8 +35,6 @@ public final class MemberAttributes {
     Integer version = Ints.tryParse(attributes.getOrDefault(VERSION, ""));
     return version != null && version >= ClusterFeature.OLDEST
         ? Optional.empty()
-        : Optional.of(
-            "expected cluster version %d or newer, got: %s; upgrade that node to release 7 first"
-                .formatted(ClusterFeature.OLDEST, version == null ? "none" : version));
+        : Optional.of(OldNodes.refusal(version == null ? "no version" : "version " + version));
   }
 }

@@ -1,6 +1,5 @@
 package io.roster.node.hazelcast.internal;
 
-import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import java.util.List;
@@ -12,7 +11,7 @@ public final class MixedVersions {
   private static final Logger LOG = Loggers.of(MixedVersions.class);
 
   private String logged = "";
-  private List<NodeName> loggedOld = List.of();
+  private String loggedOld = "";
 
   public void log(List<Member> members) {
     String mixture = HazelcastVersion.areMixed(members) ? HazelcastVersion.describe(members) : "";
@@ -20,11 +19,9 @@ public final class MixedVersions {
       LOG.warn("name store: these versions cannot form one cluster: {}", mixture);
     }
     logged = mixture;
-    List<NodeName> old = Founding.oldMembers(members);
+    String old = Founding.oldMembers(members).orElse("");
     if (!old.isEmpty() && !old.equals(loggedOld)) {
-      LOG.warn(
-          "name store: this node joins no Hazelcast cluster while the nodes {} run a release before 7; stop them, or upgrade them to release 7 first",
-          old);
+      LOG.warn("name store: this node joins no Hazelcast cluster: {}", old);
     }
     loggedOld = old;
   }

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
@@ -44,8 +45,8 @@ class AdmissionTest {
   void a_node_stays_out_of_a_cluster_with_a_member_from_before_the_last_release() {
     Member released = member(B, ClusterFeature.OLDEST);
 
-    assertThat(Admission.tooOld(List.of(released))).isEmpty();
-    assertThat(Admission.tooOld(List.of(released, member(C, ClusterFeature.OLDEST - 1))))
+    assertThat(OldNodes.refusal(Stream.of(released))).isEmpty();
+    assertThat(OldNodes.refusal(Stream.of(released, member(C, ClusterFeature.OLDEST - 1))))
         .hasValueSatisfying(it -> assertThat(it).contains("on [c]", ClusterFeature.REMEDY));
   }
 

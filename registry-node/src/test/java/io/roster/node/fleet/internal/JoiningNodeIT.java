@@ -139,7 +139,7 @@ final class JoiningNodeIT {
     return owner;
   }
 
-  /** The node can read neither the marker nor the store, and hears of no shard. */
+  /** Starts a node that cannot read the marker or the store, and gets no shard's announcement. */
   private Node startJoining(int weight) {
     cluster.conversionMarker = Optional.of(marker::get);
     cluster.delays = (node, _) -> node.id.name().value().equals("joining");
