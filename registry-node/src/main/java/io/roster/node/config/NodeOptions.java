@@ -64,6 +64,7 @@ public final class NodeOptions {
     Optional<Path> httpTokensFile = Optional.empty();
     boolean httpAllowsPlain;
     Optional<Path> dataDirectory = Optional.empty();
+    boolean hasStore;
     Optional<String> storeUrl = Optional.empty();
     Optional<DataSource> storeDataSource = Optional.empty();
     String storeUser = "";
@@ -299,17 +300,19 @@ public final class NodeOptions {
   }
 
   /**
-   * Keeps workers in a database instead of in memory. All nodes of a cluster need the same one, and
-   * the artifact {@code registry-sql}.
+   * Chooses where the states of workers are kept. All nodes of a cluster need the same store. A
+   * database needs the artifact {@code registry-sql}.
    *
-   * @param url {@code jdbc:postgresql://HOST/DATABASE}, with any parameters of the driver, or
-   *     {@code jdbc:sqlite:FILE} if all nodes are on one machine
+   * @param store {@code jdbc:postgresql://HOST/DATABASE}, with any parameters of the driver, {@code
+   *     jdbc:sqlite:FILE} if all nodes are on one machine, or {@code memory}, which loses all
+   *     states when all nodes stop
    */
-  public NodeOptions withStore(String url) {
-    var _ = StoreUrl.parse(url);
+  public NodeOptions withStore(String store) {
+    Optional<String> url = StoreUrl.ofDatabase(store).map(_ -> store);
     return with(
         next -> {
-          next.storeUrl = Optional.of(url);
+          next.hasStore = true;
+          next.storeUrl = url;
           next.storeDataSource = Optional.empty();
         });
   }
@@ -321,6 +324,7 @@ public final class NodeOptions {
   public NodeOptions withStore(DataSource dataSource) {
     return with(
         next -> {
+          next.hasStore = true;
           next.storeUrl = Optional.empty();
           next.storeDataSource = Optional.of(dataSource);
         });
@@ -579,7 +583,12 @@ public final class NodeOptions {
     return values.dataDirectory;
   }
 
-  /** The URL as it was given. It can contain a password. */
+  /** Whether a store has been chosen: a database, or memory. */
+  public boolean hasStore() {
+    return values.hasStore;
+  }
+
+  /** The URL of the database as it was given. It can contain a password. */
   public Optional<String> storeUrl() {
     return values.storeUrl;
   }

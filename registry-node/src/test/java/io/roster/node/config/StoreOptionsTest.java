@@ -25,6 +25,15 @@ class StoreOptionsTest {
   private static final String URL = "jdbc:postgresql://127.0.0.1/shop";
 
   @Test
+  void memory_is_a_chosen_store_without_a_database() {
+    NodeOptions options = read(Map.of("ROSTER_STORE", "memory"));
+
+    assertThat(options.hasStore()).isTrue();
+    assertThat(options.storeUrl()).isEmpty();
+    assertThat(read(Map.of()).hasStore()).isFalse();
+  }
+
+  @Test
   void the_password_comes_from_the_environment_or_a_file(@TempDir Path folder) throws IOException {
     var file = Files.writeString(folder.resolve("password"), "from-file\n");
 

@@ -73,7 +73,8 @@ public final class StoreCommand implements RosterCommand {
 
     @Override
     public Integer call() {
-      StoreUrl store = StoreUrl.parse(url.isEmpty() ? StoreUrl.POSTGRES + "roster" : url);
+      boolean isNone = url.isEmpty() || url.equals(StoreUrl.MEMORY);
+      StoreUrl store = StoreUrl.parse(isNone ? StoreUrl.POSTGRES + "roster" : url);
       String chosen =
           dialect != null
               ? dialect.toLowerCase(Locale.ROOT)

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -21,8 +22,14 @@ import java.util.regex.Pattern;
  */
 public sealed interface StoreUrl {
 
+  String MEMORY = "memory";
   String POSTGRES = "jdbc:postgresql:";
   String SQLITE = "jdbc:sqlite:";
+
+  /** Like {@link #parse}, but empty for {@value #MEMORY}. */
+  static Optional<StoreUrl> ofDatabase(String store) {
+    return UserValues.unquoted(store).equals(MEMORY) ? Optional.empty() : Optional.of(parse(store));
+  }
 
   /** Throws {@link IllegalArgumentException} if the URL is malformed or of another database. */
   static StoreUrl parse(String text) {
@@ -39,7 +46,7 @@ public sealed interface StoreUrl {
     }
     var scheme = Pattern.compile("jdbc:[A-Za-z0-9]{1,20}:|[a-z]{1,20}://").matcher(url);
     throw new IllegalArgumentException(
-        "expected jdbc:postgresql://HOST/DATABASE or jdbc:sqlite:FILE, got: "
+        "expected jdbc:postgresql://HOST/DATABASE, jdbc:sqlite:FILE or memory, got: "
             + (scheme.lookingAt() ? scheme.group() + "..." : "something else"));
   }
 

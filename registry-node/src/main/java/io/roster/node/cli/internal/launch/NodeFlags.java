@@ -90,7 +90,7 @@ public final class NodeFlags {
             "--store",
             "URL",
             "store",
-            "Database for workers: jdbc:postgresql://HOST/DATABASE or jdbc:sqlite:FILE. Default: memory."),
+            "Store for workers: jdbc:postgresql://HOST/DATABASE, jdbc:sqlite:FILE or memory."),
         flag("--store-user", "NAME", "store-user", "Database user. Default: from the URL."),
         number(
             "--store-shards", "store-shards", "Shards of a type in a new database. Default: 256."),
