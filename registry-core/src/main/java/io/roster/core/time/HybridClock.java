@@ -44,6 +44,11 @@ public final class HybridClock {
     }
   }
 
+  /** The first timestamp of a Unix millisecond. */
+  public static long ofMillis(long millis) {
+    return millis << COUNTER_BITS;
+  }
+
   /** Extracts the Unix milliseconds. */
   public static long millis(long hybridTime) {
     return hybridTime >>> COUNTER_BITS;

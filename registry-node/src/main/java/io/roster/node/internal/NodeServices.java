@@ -77,6 +77,10 @@ public record NodeServices(
 
     var context =
         new NamesContext(system, transport, ports.beforeMonitors(), options.names().resolver());
+    options
+        .dataDirectory()
+        .map(context::keepTokensIn)
+        .ifPresent(file -> stops.push("tokens", file));
     var tableEngine = new TableEngine(context, ports.names());
     boolean hasSeeds = GossipSetup.hasSeeds(options);
     var seeds = new SeedSearch(hasSeeds, system.ticker().nowNanos());

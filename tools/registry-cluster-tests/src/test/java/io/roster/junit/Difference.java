@@ -10,7 +10,6 @@ public enum Difference {
   FULL_RESTART("A restart of all nodes"),
   LOST_PROCESS_OF_A_LEASE("A lease that loses its node"),
   LOST_NAME_OF_A_LEASE("A lease that loses a name"),
-  EPOCHS("Epochs"),
   CONSISTENT_LOOKUPS("Consistent lookups");
 
   final String title;

@@ -1,6 +1,6 @@
 package io.roster.junit;
 
-import static io.roster.junit.Difference.EPOCHS;
+import static io.roster.junit.Difference.FULL_RESTART;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,11 +43,11 @@ class ModesTest {
     @ModeTest
     void everywhere();
 
-    @ModeTest(onlyWithoutVoters = EPOCHS)
+    @ModeTest(onlyWithoutVoters = FULL_RESTART)
     void withoutVoters();
 
     @ModeTest(
-        onlyWithVoters = EPOCHS,
+        onlyWithVoters = FULL_RESTART,
         cases = {"x, 1", "y,2"})
     void withVoters();
   }

@@ -86,10 +86,17 @@ public record Claim(
   /** The first claim of a tenure. */
   public static Claim first(
       ProcessName name, long since, Pid owner, RegistrationId id, Map<String, String> metadata) {
-    // The epoch must grow even if the store has lost the last one, so it is at least the time in
-    // microseconds.
-    long epoch = 1 + HybridClock.millis(since) * 1_000;
-    return new Claim(name, epoch, since, owner, id, Optional.empty(), metadata);
+    return new Claim(name, epochAt(since), since, owner, id, Optional.empty(), metadata);
+  }
+
+  /**
+   * The lowest epoch of a grant at this hybrid time. It is the time in microseconds, because an
+   * epoch must grow even if the last one is lost.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public static long epochAt(long hybridTime) {
+    return 1 + HybridClock.millis(hybridTime) * 1_000;
   }
 
   public static boolean isLock(ProcessName name) {

@@ -363,7 +363,7 @@ final class Disputes {
 
   private Claim win(Claim mine, Claim theirs) {
     noteProgress(mine.name());
-    var raised = state.index.table.raised(mine, Math.max(mine.epoch(), theirs.epoch() + 1));
+    var raised = state.raisedAbove(mine, theirs);
     state.hold(raised);
     store.writeBack(raised.name(), Set.of(theirs.id()));
     state.outbox.effect(new NamesEffect.Resolved(theirs, raised));

@@ -16,6 +16,7 @@ import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.names.internal.table.Reservations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -297,16 +298,17 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private void startSync(NodeId peer) {
     if (state.peers.isReachable(peer)) {
       state.peers.stream(peer).ifPresent(PeerStream::reconnected);
-      state.outbox.send(peer, state.own.digest(true));
+      state.outbox.send(peer, state.digest(true));
     }
   }
 
   private void received(NodeId from, PeerStream stream, NamesMessage message) {
     switch (message) {
       case NamesMessage.Digest digest -> {
+        digest.mark().ifPresent(it -> state.tokens.heard(it, isOlder(from), state.nowNanos));
         stream.compare(digest);
         if (digest.answer()) {
-          state.outbox.send(from, state.own.digest(false));
+          state.outbox.send(from, state.digest(false));
           arrivals.begin();
           disputes.reconnected(from);
         }
@@ -330,6 +332,13 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       case NamesMessage.OfLog _ -> {}
       default -> throw new IllegalArgumentException("expected a table message, got: " + message);
     }
+  }
+
+  private boolean isOlder(NodeId peer) {
+    return Comparator.comparingLong(NodeId::incarnation)
+            .thenComparing(NodeId::name)
+            .compare(peer, state.self)
+        < 0;
   }
 
   private <T> void inBulk(List<T> all, Consumer<T> action) {
@@ -381,7 +390,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       lastDigestNanos = nowNanos;
       store.expireVerifications();
       state.index.former.doubted().forEach(state::doubt);
-      var digest = state.own.digest(false);
+      var digest = state.digest(false);
       state.outbox.send(state.peers.reachable(), digest);
     }
     store.stepRoutine();

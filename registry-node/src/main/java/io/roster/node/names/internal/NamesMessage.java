@@ -7,6 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,13 +20,19 @@ public sealed interface NamesMessage {
    * receiver replies with its own digest. The host adds {@code limitBytes} for its {@code
    * NameBudget}.
    */
-  record Digest(long sequence, long hash, boolean answer, long limitBytes) implements NamesMessage {
+  record Digest(
+      long sequence, long hash, boolean answer, long limitBytes, Optional<Tokens.Mark> mark)
+      implements NamesMessage {
     public Digest(long sequence, long hash, boolean answer) {
-      this(sequence, hash, answer, 0);
+      this(sequence, hash, answer, 0, Optional.empty());
     }
 
     public Digest withLimit(long bytes) {
-      return new Digest(sequence, hash, answer, bytes);
+      return new Digest(sequence, hash, answer, bytes, mark);
+    }
+
+    public Digest withMark(Tokens.Mark own) {
+      return new Digest(sequence, hash, answer, limitBytes, Optional.of(own));
     }
   }
 

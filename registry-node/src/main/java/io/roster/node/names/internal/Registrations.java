@@ -8,6 +8,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.NamesMessage.Registered;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -209,7 +210,12 @@ final class Registrations {
     if (reservation.isPresent() && mode.yieldsTo(reservation.get().epoch())) {
       Claim rival = reservation.get();
       if (mode instanceof Mode.Restore(Claim own) && RivalRestores.precedes(state, own, rival)) {
-        take(attempt, restored(attempt, own.withEpoch(rival.epoch()), Optional.empty()));
+        take(
+            attempt,
+            restored(
+                attempt,
+                own.withEpoch(Math.max(rival.epoch(), own.epoch() + Tokens.FAILOVER_STEPS)),
+                Optional.empty()));
       } else {
         finish(attempt, attempt.taken(rival));
       }
@@ -289,7 +295,7 @@ final class Registrations {
     switch (RivalRestores.decide(state, mine, holder, isNext)) {
       case WAIT -> pause(attempt, "the other conflicts of the lease and its rival");
       case DISPUTE -> {
-        state.hold(mine);
+        store.holdStored(mine);
         finish(attempt, attempt.registered());
       }
       case WIN -> {
@@ -400,7 +406,16 @@ final class Registrations {
     candidate.replaces().ifPresent(ended::add);
     state.awaited.lastDropped(attempt.name).ifPresent(ended::add);
     store.taking.add(attempt.id);
-    store.submit(new StoreOperation.Take(candidate, ended), answer -> answered(attempt, answer));
+    var take =
+        attempt.keepsToken()
+            ? new StoreOperation.Take(candidate, ended)
+            : new StoreOperation.Take(withNewToken(attempt, candidate), ended, true);
+    store.submit(take, answer -> answered(attempt, answer));
+  }
+
+  private Claim withNewToken(Attempt attempt, Claim candidate) {
+    long least = Math.max(candidate.epoch(), Claim.epochAt(attempt.request.hybridTime()));
+    return candidate.withEpoch(state.tokens.next(attempt.name, least, state.nowNanos));
   }
 
   private void answered(Attempt attempt, StoreAnswer answer) {
@@ -417,7 +432,11 @@ final class Registrations {
   private void react(Attempt attempt, StoreAnswer answer) {
     switch (answer) {
       case StoreAnswer.Granted(Claim claim) -> {
-        state.hold(claim);
+        if (attempt.keepsToken()) {
+          store.holdStored(claim);
+        } else {
+          state.hold(claim);
+        }
         granted(attempt, claim);
       }
       case StoreAnswer.Taken(Claim holder) -> {
@@ -541,6 +560,10 @@ final class Registrations {
 
     boolean announces(RegistrationId replaced) {
       return phase == Phase.ANNOUNCING && former.equals(Optional.of(replaced));
+    }
+
+    boolean keepsToken() {
+      return request.mode() instanceof Mode.Restore;
     }
 
     boolean isQueuedToRegister() {

@@ -5,6 +5,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.StoredName.Freed;
 import io.roster.node.names.internal.StoredName.Held;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,8 +38,16 @@ public sealed interface StoreOperation {
     }
   }
 
-  /** Takes a name that is free or held by a registration in {@code over}, and raises the epoch. */
-  record Take(Claim candidate, Set<RegistrationId> over) implements StoreOperation {
+  /**
+   * Takes a name that is free or held by a registration in {@code over}, and raises the epoch.
+   *
+   * @param isNewToken whether the epoch must stay in its {@linkplain Tokens slot}
+   */
+  record Take(Claim candidate, Set<RegistrationId> over, boolean isNewToken)
+      implements StoreOperation {
+    public Take(Claim candidate, Set<RegistrationId> over) {
+      this(candidate, over, false);
+    }
 
     public Take {
       over = Set.copyOf(over);
@@ -64,7 +73,7 @@ public sealed interface StoreOperation {
       };
     }
 
-    /** A tenure that goes on is not raised, or a stale lock could beat a later one in a heal. */
+    /** An owner that goes on is not raised, or a stale lock could beat a later one in a heal. */
     @Override
     public StoreOperation withFloor(long floor) {
       if (candidate.epoch() > floor) {
@@ -72,11 +81,14 @@ public sealed interface StoreOperation {
       }
       Claim first =
           Claim.first(name(), candidate.since(), candidate.owner(), candidate.id(), Map.of());
-      return candidate.epoch() == first.epoch() ? new Take(above(floor), over) : this;
+      return isNewToken || candidate.epoch() == first.epoch()
+          ? new Take(above(floor), over, isNewToken)
+          : this;
     }
 
     private Claim above(long epoch) {
-      return candidate.withEpoch(Math.max(candidate.epoch(), epoch + 1));
+      long least = Math.max(candidate.epoch(), epoch + 1);
+      return candidate.withEpoch(isNewToken ? Tokens.inSlot(least, candidate.epoch()) : least);
     }
   }
 

@@ -4,8 +4,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Registered;
-import io.roster.node.names.internal.conflict.Epochs;
 import io.roster.node.names.internal.table.ClaimRow;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -296,11 +296,11 @@ final class StoreSync {
           state.lose(current, rival.orElse(stored));
           release(claim.name(), claim.id());
         } else if (stored.epoch() > current.epoch()) {
-          state.hold(current.withEpoch(stored.epoch()));
+          holdStored(current.withEpoch(stored.epoch()));
         }
       }
       case StoreAnswer.Ended(RegistrationId _, long epoch) -> {
-        state.hold(state.index.table.raised(current, Math.max(current.epoch(), epoch + 1)));
+        state.hold(state.raised(current, epoch + 1));
         writeBack(claim.name(), over);
       }
       case StoreAnswer.Taken(Claim holder) -> takenBy(holder, current);
@@ -312,11 +312,20 @@ final class StoreSync {
     }
   }
 
+  /** Holds a claim whose epoch the store has raised by one step, which may be another's token. */
+  void holdStored(Claim stored) {
+    Claim mine = stored.withEpoch(state.epochFrom(stored, stored.epoch()));
+    state.hold(mine);
+    if (mine.epoch() > stored.epoch()) {
+      writeBack(mine.name());
+    }
+  }
+
   /** A lease's former host raises the epoch too, until it learns of the adoption. */
   private boolean isRaisedByFormerHost(Claim current, Claim stored) {
     return state.index.table.reservations.of(current.name().value()).isPresent()
         && current.epoch() > state.index.table.tokenOf(current)
-        && !Epochs.hasPassedAnotherGrant(current.epoch(), stored.epoch());
+        && !Tokens.hasPassedAnotherGrant(current.epoch(), stored.epoch());
   }
 
   /**

@@ -9,6 +9,7 @@ import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.table.ClaimIndex;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class TableState {
   final OwnStream own;
   final Peers peers;
   final ClaimIndex index;
+  final Tokens tokens;
   final AwaitedNames awaited;
   final Claimants claimants = new Claimants(this);
   final Outbox outbox = new Outbox();
@@ -66,6 +68,12 @@ final class TableState {
             this::rowChanged,
             this::doubt);
     this.own = new OwnStream(self, index.table);
+    tokens = index.table.tokens;
+    tokens.begin(self);
+  }
+
+  NamesMessage.Digest digest(boolean answer) {
+    return own.digest(answer).withMark(tokens.mark());
   }
 
   RegistrationId nextId() {
@@ -149,13 +157,53 @@ final class TableState {
         && !Claim.isLock(mine.name())
         && !isReplaced(mine)
         && List.of(mine, rival).containsAll(index.of(mine.name()))) {
-      raiseAbove(mine, rival.epoch());
+      hold(raisedAbove(mine, rival));
+      onRaised.accept(mine.name());
     }
   }
 
   void raiseAbove(Claim mine, long epoch) {
-    hold(mine.withEpoch(epoch + 1));
+    hold(raised(mine, epoch + 1));
     onRaised.accept(mine.name());
+  }
+
+  /** The local claim with an epoch of at least {@code least}. */
+  Claim raised(Claim mine, long least) {
+    return least <= mine.epoch() ? mine : index.table.raised(mine, epochFrom(mine, least));
+  }
+
+  /** Like {@link #raised}. The holder of a lease gets a new token even if the rival's is close. */
+  Claim raisedAbove(Claim mine, Claim rival) {
+    long token = index.table.tokenOfOwner(mine);
+    boolean needsToken =
+        isLeased(mine)
+            && !Claim.isLock(mine.name())
+            && rival.since() != mine.since()
+            && rival.epoch() > token;
+    return raised(
+        mine, Math.max(rival.epoch() + 1, needsToken ? token + Tokens.FAILOVER_STEPS : 0));
+  }
+
+  /** An epoch that may become the owner's token must be in this node's slot. */
+  long epochFrom(Claim mine, long least) {
+    if (Claim.isLock(mine.name())) {
+      return least;
+    }
+    if (!isLeased(mine)) {
+      return tokens.raised(mine.name(), least);
+    }
+    return Tokens.hasPassedAnotherGrant(index.table.tokenOf(mine), least)
+        ? tokens.next(mine.name(), least, nowNanos)
+        : least;
+  }
+
+  private boolean isLeased(Claim mine) {
+    return index
+        .table
+        .reservations
+        .of(mine.name().value())
+        .filter(it -> it.since() == mine.since() && it.owner().equals(mine.owner()))
+        .isPresent();
   }
 
   /** Whether a local claim has a successor, and only waits to be dropped. */

@@ -10,6 +10,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.NamesMessage.Change;
+import io.roster.node.names.internal.table.Tokens;
 import io.roster.proto.names.NamesFrame;
 import io.roster.proto.names.TransferAnswer;
 import java.util.ArrayList;
@@ -26,9 +27,10 @@ public final class NamesCodec {
   public static ByteString encode(NamesMessage message) {
     var frame = NamesFrame.newBuilder().setScope(SCOPE);
     switch (message) {
-      case NamesMessage.Digest(long sequence, long hash, boolean answer, long limit) -> {
+      case NamesMessage.Digest(long sequence, long hash, boolean answer, long limit, var mark) -> {
         var digest = frame.getDigestBuilder().setSequence(sequence).setHash(hash).setAnswer(answer);
         digest.setLimitBytes(limit);
+        mark.ifPresent(it -> digest.setTokenSlot(it.slot()).setHighestToken(it.highest()));
       }
       case NamesMessage.Want(long sequence) ->
           frame.getWantBuilder().setSequence(sequence).setTakesColumns(true);
@@ -159,7 +161,13 @@ public final class NamesCodec {
       case DIGEST -> {
         var digest = frame.getDigest();
         yield new NamesMessage.Digest(
-            digest.getSequence(), digest.getHash(), digest.getAnswer(), digest.getLimitBytes());
+            digest.getSequence(),
+            digest.getHash(),
+            digest.getAnswer(),
+            digest.getLimitBytes(),
+            digest.hasTokenSlot()
+                ? Optional.of(new Tokens.Mark(digest.getTokenSlot(), digest.getHighestToken()))
+                : Optional.empty());
       }
       case WANT -> new NamesMessage.Want(frame.getWant().getSequence());
       case DELTA ->

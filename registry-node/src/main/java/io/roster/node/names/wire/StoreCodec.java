@@ -74,8 +74,8 @@ public final class StoreCodec {
   private static io.roster.proto.names.StoreOperation toProto(StoreOperation operation) {
     var builder = io.roster.proto.names.StoreOperation.newBuilder();
     switch (operation) {
-      case StoreOperation.Take(var claim, var over) ->
-          builder.setTake(take(ClaimCodec.encode(claim), over));
+      case StoreOperation.Take(var claim, var over, boolean isNewToken) ->
+          builder.setTake(take(ClaimCodec.encode(claim), over).setIsNewToken(isNewToken));
       case StoreOperation.WriteBack(var claim, var over) ->
           builder.setWriteBack(take(ClaimCodec.encode(claim), over));
       case StoreOperation.Release(var name, var id) ->
@@ -109,7 +109,9 @@ public final class StoreCodec {
     return switch (operation.getKindCase()) {
       case TAKE ->
           new StoreOperation.Take(
-              ClaimCodec.decode(operation.getTake().getClaim()), over(operation.getTake()));
+              ClaimCodec.decode(operation.getTake().getClaim()),
+              over(operation.getTake()),
+              operation.getTake().getIsNewToken());
       case WRITE_BACK ->
           new StoreOperation.WriteBack(
               ClaimCodec.decode(operation.getWriteBack().getClaim()),
@@ -209,10 +211,10 @@ public final class StoreCodec {
     };
   }
 
-  private static Take take(io.roster.proto.names.Claim claim, Set<RegistrationId> over) {
+  private static Take.Builder take(io.roster.proto.names.Claim claim, Set<RegistrationId> over) {
     var builder = Take.newBuilder().setClaim(claim);
     over.forEach(id -> builder.addOver(ClaimCodec.encode(id)));
-    return builder.build();
+    return builder;
   }
 
   private static Set<RegistrationId> over(Take take) {

@@ -98,7 +98,8 @@ final class RaftTenures {
     }
     isBeginning = true;
     int lossesBefore = losses;
-    ByteString command = RegistryFormat.COMMANDS.encode(new BeginTenure(parts.clock().next()));
+    long time = parts.replica().table.tokens.timeAboveAll(parts.clock());
+    ByteString command = RegistryFormat.COMMANDS.encode(new BeginTenure(time));
     parts
         .log()
         .propose(

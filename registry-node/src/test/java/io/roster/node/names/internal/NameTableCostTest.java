@@ -10,6 +10,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.claim.SampleClaims;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -184,7 +185,7 @@ class NameTableCostTest {
         Claim.first(mine.name(), 2, new Pid(PEER, 1), new RegistrationId(PEER, 0), Map.of());
     peerClaims();
     long nanos = completeArrival();
-    var dispute = new NamesMessage.Dispute(theirs.withEpoch(5), mine.id());
+    var dispute = new NamesMessage.Dispute(theirs.withEpoch(mine.epoch() + 5), mine.id());
     table.handle(new NamesInput.Received(PEER, new NamesMessage.Contest(List.of(dispute))), nanos);
 
     Optional<StoredName> stored = Optional.of(new StoredName.Held(mine));
@@ -194,7 +195,8 @@ class NameTableCostTest {
       }
     }
 
-    assertThat(stored).contains(new StoredName.Freed(mine.name(), 7, mine.id()));
+    assertThat(stored)
+        .contains(new StoredName.Freed(mine.name(), mine.epoch() + Tokens.SLOTS + 1, mine.id()));
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.roster.node.names.internal.NamesMessage.Change;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ class NamesCodecTest {
   static Stream<NamesMessage> messages() {
     return Stream.of(
         new NamesMessage.Digest(7, -1, true).withLimit(1L << 40),
+        new NamesMessage.Digest(7, -1, true).withMark(new Tokens.Mark(0, Tokens.MAX)),
         new NamesMessage.Want(-1),
         new NamesMessage.Want(9),
         new NamesMessage.Delta(

@@ -1,7 +1,11 @@
 package io.roster.testkit.names;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
@@ -29,6 +33,10 @@ import java.util.stream.Collectors;
 final class NamesSim {
   final Simulation simulation;
   final SimNameStore store;
+
+  /** The registration that has had each fencing token of each name. */
+  final Table<ProcessName, Long, RegistrationId> tokens = HashBasedTable.create();
+
   double lossRate;
   int messages;
 

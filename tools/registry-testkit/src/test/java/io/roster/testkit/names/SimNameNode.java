@@ -145,6 +145,7 @@ final class SimNameNode {
         assertThat(published.get(name)).isEqualTo(before.orElse(null));
         if (now.isPresent()) {
           published.put(name, now.get());
+          checkToken(now.get());
         } else {
           published.remove(name);
           unpublished.add(name);
@@ -174,6 +175,15 @@ final class SimNameNode {
         cluster.after(loserExitMillis, () -> kill(lost.owner()));
       }
       case NamesEffect.Resolved conflict -> resolved.add(conflict);
+    }
+  }
+
+  private void checkToken(Claim claim) {
+    if (claim.owner().node().equals(id)) {
+      long token = table.table().tokenOfOwner(claim);
+      assertThat(cluster.tokens.put(claim.name(), token, claim.id()))
+          .as("an earlier owner of %s with the token %d", claim.name(), token)
+          .isIn(null, claim.id());
     }
   }
 }

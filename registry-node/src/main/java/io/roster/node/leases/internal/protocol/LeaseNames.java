@@ -14,8 +14,8 @@ import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput.Mode;
-import io.roster.node.names.internal.conflict.Epochs;
 import io.roster.node.names.internal.table.NameSet;
+import io.roster.node.names.internal.table.Tokens;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -226,7 +226,7 @@ final class LeaseNames {
       LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
     long epoch = resources.epochOf(held.name(), process);
     boolean isRaised =
-        !Claim.isLock(held.name()) && Epochs.hasPassedAnotherGrant(held.token(), epoch);
+        !Claim.isLock(held.name()) && Tokens.hasPassedAnotherGrant(held.token(), epoch);
     long token = isRaised ? epoch : held.token();
     writer.grant(held.name(), token, held.since(), metadata);
     writer.replyGranted(token, reply);

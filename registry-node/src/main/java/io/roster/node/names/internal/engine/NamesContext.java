@@ -11,6 +11,8 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /** The names thread of a node, and what the engines and their callers share. */
@@ -34,6 +36,12 @@ public final class NamesContext {
     table = new NameTable(transport.self(), resolver, part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system), SignalGateway.of(system).exits());
     table.followExits(claim -> replica.hasExited(claim.name().value(), claim.owner()));
+  }
+
+  /** Call it before an engine starts. */
+  public TokenMarkFile keepTokensIn(Path directory) {
+    return TokenMarkFile.open(
+        directory, system.node().name(), table.table().tokens, part, InstantSource.system());
   }
 
   /** Call it before an engine starts. */

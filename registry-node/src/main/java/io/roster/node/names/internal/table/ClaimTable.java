@@ -59,6 +59,7 @@ public final class ClaimTable implements RowTable {
   public final Reservations reservations = new Reservations(this);
   public final ProtocolLimits limits;
   public final Doubts doubts;
+  public final Tokens tokens = new Tokens();
 
   private Observer observer = (_, _, _) -> {};
 
@@ -302,6 +303,11 @@ public final class ClaimTable implements RowTable {
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
   public void set(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
     observer.changing(name, before, row);
+    if (row instanceof ClaimRow.Packed packed) {
+      tokens.seen(name, packed.epoch());
+    } else if (row != null) {
+      row.winner().ifPresent(claim -> tokens.seen(name, claim.epoch()));
+    }
     rows.set(name, before, row);
     if (before == null && row != null) {
       sorted(name).add(name);

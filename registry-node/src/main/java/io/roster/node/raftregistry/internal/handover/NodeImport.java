@@ -99,7 +99,9 @@ final class NodeImport {
     /** With claims, the node must hold the quorum. */
     Attempt() {
       if (hasClaims) {
-        var begin = new RegistryCommand.BeginTenure(HybridClock.system().next());
+        var begin =
+            new RegistryCommand.BeginTenure(
+                source.table().tokens.timeAboveAll(HybridClock.system()));
         commands = Iterators.concat(List.of(begin).iterator(), source.claims(), commands);
       }
     }

@@ -197,7 +197,8 @@ class FormerOwnersTest {
     receive(B, new NamesMessage.Delta(0, List.of(hold(older), drop(older))));
 
     assertThat(shown).containsOnly(owner(own));
-    assertThat(table.table().claim(NAME.value())).contains(own.withEpoch(older.epoch() + 1));
+    assertThat(table.table().claim(NAME.value()))
+        .contains(own.withEpoch(Tokens.inSlot(older.epoch() + 1, own.epoch())));
   }
 
   /** The two sides of a split can grant a name in the same millisecond. */
@@ -280,7 +281,7 @@ class FormerOwnersTest {
   void a_doubted_owner_gets_a_higher_token_before_its_node_confirms_it() {
     Claim own = register(1);
     var _ = table.tick(0);
-    Claim raised = own.withEpoch(own.epoch() + 11);
+    Claim raised = own.withEpoch(own.epoch() + Tokens.SLOTS);
 
     receive(B, doubt(own, own.epoch() + 10, false).message());
 

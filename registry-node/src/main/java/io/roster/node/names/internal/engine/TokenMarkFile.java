@@ -1,0 +1,132 @@
+package io.roster.node.names.internal.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
+import io.roster.core.machine.Scheduler;
+import io.roster.net.internal.DiskTask;
+import io.roster.net.internal.PrivateFiles;
+import io.roster.node.names.internal.table.Tokens;
+import io.roster.node.names.internal.table.Tokens.Mark;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Properties;
+import org.slf4j.Logger;
+
+/**
+ * Keeps a node's slot and a high-water mark of fencing tokens in its data directory. The mark is
+ * written ahead of the tokens, so a grant never waits for the disk, and a crash skips some numbers.
+ */
+public final class TokenMarkFile implements AutoCloseable {
+  private static final Logger LOG = Loggers.of(TokenMarkFile.class);
+  private static final Duration CHECK = Duration.ofSeconds(1);
+
+  /** Ten seconds of tokens. The mark is renewed when half of them are left. */
+  private static final long RESERVE = 10_000_000;
+
+  /** Covers the grants that are under way during a stop, and has passed before the next start. */
+  private static final long RESERVE_AT_STOP = 500_000;
+
+  private final Path file;
+  private final Tokens tokens;
+  private final Scheduler thread;
+  private final InstantSource clock;
+  private final DiskTask disk = new DiskTask("roster-tokens", this::write);
+  private volatile Mark wanted = new Mark(0, 0);
+  private volatile boolean isFailing;
+
+  /** Guarded by this. */
+  private boolean isClosed;
+
+  private TokenMarkFile(Path file, Tokens tokens, Scheduler thread, InstantSource clock) {
+    this.file = file;
+    this.tokens = tokens;
+    this.thread = thread;
+    this.clock = clock;
+  }
+
+  /**
+   * Call it before {@code thread} uses the tokens.
+   *
+   * @throws IllegalArgumentException if the file is damaged
+   */
+  public static TokenMarkFile open(
+      Path directory, NodeName node, Tokens tokens, Scheduler thread, InstantSource clock) {
+    var opened =
+        new TokenMarkFile(directory.resolve("tokens-" + node + ".txt"), tokens, thread, clock);
+    opened.read().ifPresent(saved -> tokens.resume(saved, thread.nowNanos()));
+    opened.wanted = opened.mark(0, RESERVE);
+    opened.disk.run();
+    thread.after(CHECK, opened::check);
+    return opened;
+  }
+
+  private Optional<Mark> read() {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try {
+      var values = new Properties();
+      values.load(new StringReader(Files.readString(file)));
+      return Optional.of(
+          new Mark(
+              Integer.parseInt(values.getProperty("slot", "")),
+              Long.parseLong(values.getProperty("highest", ""))));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "cannot read the highest fencing token from %s: %s. Check that the clock is right, and delete the file"
+              .formatted(file, e),
+          e);
+    }
+  }
+
+  private Mark mark(long floor, long reserve) {
+    long present = Math.max(Math.max(floor, tokens.highest()), clock.millis() * 1_000);
+    return new Mark(tokens.slot(), Math.min(present + reserve, Tokens.MAX));
+  }
+
+  private synchronized void check() {
+    if (isClosed) {
+      return;
+    }
+    Mark next = mark(tokens.floorAt(thread.nowNanos()), RESERVE);
+    if (isFailing
+        || next.slot() != wanted.slot()
+        || next.highest() - wanted.highest() >= RESERVE / 2) {
+      wanted = next;
+      var _ = disk.start();
+    }
+    thread.after(CHECK, this::check);
+  }
+
+  private void write() {
+    Mark mark = wanted;
+    String text = "slot " + mark.slot() + "\nhighest " + mark.highest() + "\n";
+    try {
+      PrivateFiles.createFolders(PrivateFiles.folderOf(file));
+      PrivateFiles.replace(file, text.getBytes(UTF_8));
+      isFailing = false;
+    } catch (IOException e) {
+      if (!isFailing) {
+        LOG.warn("cannot write {}, will retry: {}", file, e.toString());
+      }
+      isFailing = true;
+    }
+  }
+
+  /** Gives the reserve back. Call it when the node grants no more. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+      wanted = mark(0, RESERVE_AT_STOP);
+    }
+    disk.run();
+  }
+}
