@@ -5,6 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Comparators;
 import io.roster.core.internal.holder.HolderJournal;
 import io.roster.core.time.Ticker;
+import io.roster.net.internal.Waits;
+import io.roster.net.internal.lease.LockTurns;
 import io.roster.net.internal.lease.LoneGrants;
 import io.roster.net.internal.lease.OpenLocks;
 import io.roster.net.internal.lease.SharedRenewals.Renewal;
@@ -74,6 +76,7 @@ public final class Lease implements AutoCloseable {
   private final AtomicLong highestToken = new AtomicLong();
   private final LoneGrants loneGrants;
   private final OpenLocks locks;
+  private final LockTurns turns;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final Set<Attempts> pending = ConcurrentHashMap.newKeySet();
 
@@ -110,6 +113,7 @@ public final class Lease implements AutoCloseable {
     this.calls = calls;
     this.ticker = ticker;
     locks = new OpenLocks(calls.zombies, ticker);
+    turns = new LockTurns(calls.timers);
     var open = new Open(TimeUnit.MILLISECONDS.convert(ttl), label);
     this.ttl = Duration.ofMillis(open.ttlMillis());
     gap = Comparators.min(RENEWAL_GAP_MAX, this.ttl.dividedBy(4)).minus(Renew.HOLD);
@@ -178,8 +182,9 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Takes a lock, which excludes other leases and the holders on nodes. It belongs to the lease,
-   * not to a thread: taking it again returns the same token, and one {@link #unlock} releases it.
+   * Takes a lock for the calling thread, or in a node for the calling process. It excludes all
+   * others, also those that share this lease. The holder gets the same token if it locks again, and
+   * one {@link #unlock} releases the lock. The end of the thread does not release it.
    *
    * <p>The lock can be lost before this program learns of it. Pass the token to the protected
    * resource, which must refuse lower ones.
@@ -192,24 +197,60 @@ public final class Lease implements AutoCloseable {
     if (!lives()) {
       locks.close(); // the failure below tells the program
     }
-    OptionalLong token = take(name, wait);
-    token.ifPresent(it -> locks.taken(name, it));
-    return token;
+    checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
+    long startNanos = ticker.nowNanos();
+    Object caller = calls.caller.get();
+    if (!awaitTurn(name, turns.enter(name, caller, wait))) {
+      return OptionalLong.empty();
+    }
+    try {
+      Duration left = wait.minusNanos(ticker.nowNanos() - startNanos);
+      OptionalLong token = take(name, Comparators.max(left, Duration.ZERO));
+      if (token.isPresent() && !turns.granted(name, caller)) {
+        await("unlock " + name, release(name, true));
+        return OptionalLong.empty();
+      }
+      token.ifPresent(it -> locks.taken(name, it));
+      return token;
+    } finally {
+      turns.leave(name);
+    }
+  }
+
+  /** No request is pending yet, so an interrupt need not end the lease. */
+  private boolean awaitTurn(String name, CompletableFuture<Boolean> turn) {
+    if (!turn.isDone() && !Waits.await(turn, false) && turn.complete(false)) {
+      throw new IllegalStateException("cannot lock " + name + ": interrupted");
+    }
+    if (!turn.join() && !isAlive()) {
+      throw new IllegalStateException("cannot lock " + name + ": " + ended.join());
+    }
+    return turn.join();
   }
 
   /** Takes a lock for a caller that watches its own code. */
   OptionalLong take(String name, Duration wait) {
-    checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
     mayHoldLock = true;
     return await("lock " + name, acquire(name, true, Map::of, wait)) instanceof Granted granted
         ? OptionalLong.of(granted.token())
         : OptionalLong.empty();
   }
 
-  /** Releases a lock, if this lease has it, and ends the waits of this lease for it. */
+  /**
+   * Releases a lock that this lease has, or else ends the waits of this lease for it. Any thread
+   * can do that for the holder, except one whose last {@link #lock} has failed to get this lock. So
+   * a {@code finally} block never releases the lock of another thread.
+   */
   public void unlock(String name) {
-    locks.released(name);
-    await("unlock " + name, release(name, true));
+    if (turns.enterToRelease(name, calls.caller.get())) {
+      try {
+        locks.released(name);
+        await("unlock " + name, release(name, true));
+        turns.released(name);
+      } finally {
+        turns.leave(name);
+      }
+    }
   }
 
   /**
@@ -289,6 +330,7 @@ public final class Lease implements AutoCloseable {
   private CompletableFuture<?> end(Failed reason) {
     if (ended.complete(reason.detail())) {
       locks.lost(reason.detail());
+      turns.close();
       var unused = revoked.thenRun(() -> calls.forget(this));
       if (!revoked.isDone()) {
         revoke(ticker.nowNanos());

@@ -50,6 +50,9 @@ final class RegistryCalls {
   final boolean isInNode;
   final SharedRenewals renewals;
 
+  /** Returns who owns a lock that the current thread takes. */
+  final Supplier<Object> caller;
+
   /** Counts the confirmed renewals of all leases. */
   final AtomicLong confirmations = new AtomicLong();
 
@@ -85,6 +88,7 @@ final class RegistryCalls {
     this.isOnIoThread = isOnIoThread;
     zombies = new ZombieWatch(ticker, timers, new FailureLog(ticker, timers));
     isInNode = false;
+    caller = Thread::currentThread;
     renewals = new SharedRenewals(timers, this::send);
   }
 
@@ -96,6 +100,7 @@ final class RegistryCalls {
     isOnIoThread = () -> false;
     zombies = link.zombies();
     isInNode = true;
+    caller = link::caller;
     renewals = new SharedRenewals(timers, this::send);
   }
 

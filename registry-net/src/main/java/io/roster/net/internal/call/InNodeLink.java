@@ -20,6 +20,9 @@ public interface InNodeLink {
 
   ZombieWatch zombies();
 
+  /** The current process, or else the current thread. */
+  Object caller();
+
   /** The future never completes exceptionally. */
   CompletableFuture<Result> request(Operation operation, Duration timeout);
 

@@ -15,6 +15,7 @@ import io.roster.net.internal.entry.RegistrySession;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.locks.internal.LockHolders;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
 
   private final NodeName node;
   private final ZombieWatch zombies;
+  private final LockHolders locks;
   private final RegistryService registry;
   private final RegistrySession session;
   private final PendingRequests<NodeName, Result> pending = new PendingRequests<>();
@@ -43,6 +45,7 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
   public OwnSession(ProcessSystem system, RegistryService registry) {
     node = system.node().name();
     zombies = ProcessRuntime.of(system).zombies;
+    locks = LockHolders.of(system);
     this.registry = registry;
     String address = LeaseOrigin.addressOf(system.node());
     session = new ClientRegistrySession(registry, List.of("*"), timers(), address, () -> false);
@@ -67,6 +70,11 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
   @Override
   public ZombieWatch zombies() {
     return zombies;
+  }
+
+  @Override
+  public Object caller() {
+    return locks.currentOwner();
   }
 
   @Override

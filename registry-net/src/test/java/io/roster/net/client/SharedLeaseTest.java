@@ -1,0 +1,119 @@
+package io.roster.net.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Release;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Several threads use one lease, and the test's thread holds the lock {@code x}. */
+class SharedLeaseTest extends ScriptedNodeCase {
+  private final Lease lease = open();
+
+  private record Caller(Thread thread, CompletableFuture<OptionalLong> token) {}
+
+  @BeforeEach
+  void lock() {
+    grantWith(7);
+    assertThat(lease.lock("x", Duration.ZERO)).hasValue(7);
+  }
+
+  @Test
+  void another_thread_is_refused_and_the_holder_gets_its_token_again() {
+    assertThat(start(() -> lease.lock("x", Duration.ZERO)).token.join()).isEmpty();
+    assertThat(start(() -> lease.lock("y", Duration.ZERO)).token.join()).isPresent();
+    assertThat(lease.lock("x", Duration.ZERO)).hasValue(7);
+  }
+
+  @Test
+  void the_first_waiter_asks_for_its_own_token_after_the_release() {
+    Caller first = startWaiting(Duration.ofDays(1));
+    Caller second = startWaiting(Duration.ofDays(1));
+    grantWith(8);
+
+    lease.unlock("x");
+
+    assertThat(first.token.join()).hasValue(8);
+    assertThat(second.token).isNotDone();
+    assertThat(sent.subList(1, sent.size()))
+        .hasExactlyElementsOfTypes(Acquire.class, Release.class, Acquire.class);
+  }
+
+  @Test
+  void a_wait_for_another_thread_times_out() {
+    Caller waiter = startWaiting(Duration.ofSeconds(2));
+    advance(2);
+    assertThat(waiter.token.join()).isEmpty();
+  }
+
+  @Test
+  void the_unlock_of_a_thread_that_was_refused_leaves_the_lock_to_its_holder() {
+    Caller refused =
+        start(
+            () -> {
+              try {
+                return lease.lock("x", Duration.ZERO);
+              } finally {
+                lease.unlock("x");
+              }
+            });
+
+    assertThat(refused.token.join()).isEmpty();
+    assertThat(sent).noneMatch(Release.class::isInstance);
+  }
+
+  @Test
+  void another_thread_can_unlock_for_the_holder() {
+    CompletableFuture.runAsync(() -> lease.unlock("x"), Thread::startVirtualThread).join();
+
+    assertThat(sent.getLast()).isInstanceOf(Release.class);
+    assertThat(start(() -> lease.lock("x", Duration.ZERO)).token.join()).isPresent();
+  }
+
+  @Test
+  void an_interrupt_of_a_waiter_does_not_cost_the_holder_its_lock() {
+    Caller waiter = startWaiting(Duration.ofDays(1));
+
+    waiter.thread.interrupt();
+
+    assertThat(waiter.token).failsWithin(WAIT).withThrowableThat().withMessageContaining("interr");
+    assertThat(lease.isAlive()).isTrue();
+  }
+
+  @Test
+  void the_end_of_the_lease_fails_its_waiters() {
+    Caller waiter = startWaiting(Duration.ofDays(1));
+
+    lease.close();
+
+    assertThat(waiter.token).failsWithin(WAIT).withThrowableThat().withMessageContaining("ended");
+  }
+
+  private void grantWith(long token) {
+    replies.put(Acquire.class, completedFuture(reply(new Granted(token, false))));
+  }
+
+  private Caller startWaiting(Duration wait) {
+    Caller caller = start(() -> lease.lock("x", wait));
+    await()
+        .atMost(WAIT)
+        .until(() -> caller.token.isDone() || caller.thread.getState() == Thread.State.WAITING);
+    assertThat(caller.token).isNotDone();
+    return caller;
+  }
+
+  private static Caller start(Supplier<OptionalLong> code) {
+    var thread = new CompletableFuture<Thread>();
+    var token =
+        CompletableFuture.supplyAsync(code, it -> thread.complete(Thread.startVirtualThread(it)));
+    return new Caller(thread.join(), token);
+  }
+}
