@@ -44,7 +44,12 @@ final class ContainerNode implements NodeHandle {
     this.name = name;
     this.container =
         new GenericContainer<>(image)
-            .withCommand("node", "--json", "--name=" + name, "--module=" + MODULES + "user.jar")
+            .withCommand(
+                "node",
+                "--json",
+                "--store=memory",
+                "--name=" + name,
+                "--module=" + MODULES + "user.jar")
             .withCopyFileToContainer(MountableFile.forHostPath(module), MODULES + "user.jar")
             .withCopyFileToContainer(jarOf(DrillModule.class), CLASS_PATH + "testkit.jar")
             .withCopyFileToContainer(jarOf(NodeHandle.class), CLASS_PATH + "harness.jar")

@@ -68,7 +68,7 @@ class MonitoringIT {
   void a_node_exports_every_metric_and_label_value_that_a_query_selects(@TempDir Path folder)
       throws Exception {
     var selectors = queries().stream().flatMap(query -> SELECTOR.matcher(query).results()).toList();
-    var options = NodeOptions.loopback("a");
+    var options = NodeOptions.loopback("a").withStore("memory");
     var series = new ArrayList<>(scrape(options.withQuorum("a")));
     series.addAll(scrape(options.withStore("jdbc:sqlite:" + folder.resolve("roster.db"))));
 

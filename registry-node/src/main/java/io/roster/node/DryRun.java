@@ -14,6 +14,7 @@ import io.roster.net.tls.Certificates;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.IpAddresses;
+import io.roster.node.config.internal.NoStoreException;
 import io.roster.node.config.internal.Preflight;
 import io.roster.node.config.internal.Preflight.Topic;
 import io.roster.node.config.internal.StoreUrl;
@@ -185,6 +186,10 @@ record DryRun(NodeOptions options, Preflight preflight) {
   }
 
   private void checkTypes(ModuleSetup setup) {
+    if (!options.hasStore()) {
+      preflight.check(
+          Topic.STORE, () -> NoStoreException.throwIfStored(setup.workerTypes(), setup.jobTypes()));
+    }
     MessageTypes types = setup.messageTypes();
     try (var system = ProcessSystem.builder(new NodeId(options.name(), 1)).build()) {
       var _ = preflight.attempt(Topic.MODULES, () -> Rpc.serve(system, types, setup.exports()));

@@ -21,6 +21,7 @@ import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.cluster.internal.MemberLinks;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.NoStoreException;
 import io.roster.node.fleet.internal.FleetStorage;
 import io.roster.node.fleet.internal.host.storage.ConversionMarker;
 import io.roster.node.fleet.internal.store.Database;
@@ -75,6 +76,9 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     }
     // With an unusable certificate, the node would become a member that no other can link to.
     options.security().certificates().ifPresent(Certificates::requireNode);
+    if (!options.hasStore()) {
+      NoStoreException.throwIfStored(modules.workerTypes(), modules.jobTypes());
+    }
     var database = Databases.open(options).map(opened -> stops.push("store", opened));
     var gossipSetup = stops.push("seeds", new GossipSetup(options, database.map(Database::nodes)));
     var system = stops.push("processes", processes(gossipSetup.chooseId()));

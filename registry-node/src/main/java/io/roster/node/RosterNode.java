@@ -75,7 +75,8 @@ import org.slf4j.Logger;
  * One node of a cluster. Thread-safe. A JVM can run many nodes.
  *
  * {@snippet :
- * try (var node = RosterNode.start(NodeOptions.loopback("a").port(7001), new ShopModule())) {
+ * var options = NodeOptions.loopback("a").port(7001).withStore("jdbc:sqlite:shop.db");
+ * try (var node = RosterNode.start(options, new ShopModule())) {
  *   int items = node.worker(Cart.TYPE, "ada").call(reply -> new Add("book", 1, reply));
  * }
  * }
@@ -194,7 +195,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     private boolean leavesOnShutdown = true;
 
     private Builder(NodeOptions options) {
-      this.options = options;
+      this.options = ParentTerms.withDefaultStore(options);
     }
 
     public Builder module(RosterModule module) {

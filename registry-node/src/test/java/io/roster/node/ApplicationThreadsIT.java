@@ -87,7 +87,7 @@ class ApplicationThreadsIT {
   }
 
   private static NodeOptions joining(RosterNode seed) {
-    return NodeOptions.loopback("b", HostPort.of(seed.gossipAddress()));
+    return NodeOptions.loopback("b", HostPort.of(seed.gossipAddress())).withStore("memory");
   }
 
   private static String address(RosterNode node) {
@@ -107,7 +107,7 @@ class ApplicationThreadsIT {
                   return 0;
                 });
     SEEN.clear();
-    try (var a = RosterNode.start(NodeOptions.loopback("a"), notes);
+    try (var a = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), notes);
         var b = with(application, () -> RosterNode.start(joining(a), COUNTER, notes, function))) {
       var _ = b.names().watchAll(_ -> look("name listener"));
       b.membership().subscribe(_ -> look("member listener"));
@@ -128,7 +128,7 @@ class ApplicationThreadsIT {
   @Test
   void a_client_runs_callbacks_with_its_loader_and_can_be_closed_in_one() throws Exception {
     var application = new ClassLoader(getClass().getClassLoader()) {};
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), COUNTER);
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), COUNTER);
         var client = with(application, () -> RosterClient.connect(address(node), COUNTER))) {
       Pid server = node.system().start(new Counter()).pid().orElseThrow();
       node.system().suspend(server);
@@ -150,7 +150,7 @@ class ApplicationThreadsIT {
   @Test
   void a_node_that_leaves_on_an_interrupted_thread_moves_its_workers() throws Exception {
     var type = COUNTER.withDurability(new Durability.Interval(Duration.ofHours(1)));
-    try (var a = RosterNode.start(NodeOptions.loopback("a"), type);
+    try (var a = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type);
         var b = RosterNode.start(joining(a), type);
         var client = RosterClient.connect(address(a), type)) {
       var count = new AtomicInteger();
@@ -181,7 +181,8 @@ class ApplicationThreadsIT {
 
   @Test
   void an_interrupt_during_a_leave_does_not_cut_it_short() throws Exception {
-    var node = RosterNode.start(NodeOptions.loopback("a").withStopTimeout(TIMEOUT));
+    var node =
+        RosterNode.start(NodeOptions.loopback("a").withStore("memory").withStopTimeout(TIMEOUT));
     var hasEnded = new CompletableFuture<Boolean>();
     var isInterrupted = new CompletableFuture<Boolean>();
     var leaver =
@@ -218,7 +219,9 @@ class ApplicationThreadsIT {
 
   @Test
   void a_process_can_make_its_own_node_leave() throws Exception {
-    var node = RosterNode.start(NodeOptions.loopback("a").withStopTimeout(Duration.ofHours(1)));
+    var node =
+        RosterNode.start(
+            NodeOptions.loopback("a").withStore("memory").withStopTimeout(Duration.ofHours(1)));
     var report = new CompletableFuture<LeaveReport>();
 
     node.system().spawn(_ -> report.complete(node.leave()));

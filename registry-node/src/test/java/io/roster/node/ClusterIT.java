@@ -68,7 +68,7 @@ class ClusterIT {
 
   @Test
   void a_node_reports_protocol_versions_metrics_and_checks() throws Exception {
-    var node = RosterNode.builder(NodeOptions.loopback("observed")).start();
+    var node = RosterNode.builder(NodeOptions.loopback("observed").withStore("memory")).start();
     nodes.add(node);
 
     assertThat(node.view().members().members())
@@ -233,6 +233,7 @@ class ClusterIT {
     var first = start("a");
     var options =
         NodeOptions.loopback("b")
+            .withStore("memory")
             .withPorts(first.gossipAddress().getPort(), first.linkAddress().getPort(), 0);
 
     assertThatThrownBy(() -> RosterNode.builder(options).start())
@@ -250,8 +251,11 @@ class ClusterIT {
     var wrongSecret =
         RosterNode.builder(
             NodeOptions.loopback("b", seed)
+                .withStore("memory")
                 .withSecurity(ClusterSecurity.of(new Secret("another secret"))));
-    var wrongCluster = RosterNode.builder(NodeOptions.loopback("c", seed).withCluster("another"));
+    var wrongCluster =
+        RosterNode.builder(
+            NodeOptions.loopback("c", seed).withStore("memory").withCluster("another"));
 
     assertThatThrownBy(wrongSecret::start)
         .isInstanceOf(NodeStartException.class)
@@ -277,7 +281,9 @@ class ClusterIT {
 
   private RosterNode start(String name, HostPort... seeds) throws NodeStartException {
     var node =
-        RosterNode.builder(NodeOptions.loopback(name, seeds)).module(new CounterModule()).start();
+        RosterNode.builder(NodeOptions.loopback(name, seeds).withStore("memory"))
+            .module(new CounterModule())
+            .start();
     nodes.add(node);
     return node;
   }

@@ -27,7 +27,9 @@ final class EmbeddedLifecycle {
 
   private static RosterNode start(String name, HostPort... seeds) throws Exception {
     var node =
-        RosterNode.builder(NodeOptions.loopback(name, seeds)).module(new CounterModule()).start();
+        RosterNode.builder(NodeOptions.loopback(name, seeds).withStore("memory"))
+            .module(new CounterModule())
+            .start();
     if (!node.awaitReady(Duration.ofSeconds(60))) {
       throw new IllegalStateException(node.view().readiness().failing().toString());
     }

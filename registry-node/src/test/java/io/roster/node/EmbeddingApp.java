@@ -17,7 +17,9 @@ final class EmbeddingApp {
     var seed = HostPort.parse(args[0]);
     for (var name : Arrays.asList(args).subList(1, args.length)) {
       var node =
-          RosterNode.builder(NodeOptions.loopback(name, seed)).module(new CounterModule()).start();
+          RosterNode.builder(NodeOptions.loopback(name, seed).withStore("memory"))
+              .module(new CounterModule())
+              .start();
       if (!node.awaitReady(Duration.ofSeconds(30))) {
         throw new IllegalStateException(node.view().readiness().failing().toString());
       }

@@ -53,11 +53,13 @@ class EndedWorkersIT {
   @Test
   void ended_and_stopped_workers_leave_no_arguments_on_any_node(
       @TempDir Path one, @TempDir Path other) throws Exception {
-    var first = NodeOptions.loopback("a").withDataDirectory(one);
+    var first = NodeOptions.loopback("a").withStore("memory").withDataDirectory(one);
     try (var a = RosterNode.start(first, type);
         var b =
             RosterNode.start(
-                NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDataDirectory(other),
+                NodeOptions.loopback("b", HostPort.of(a.gossipAddress()))
+                    .withStore("memory")
+                    .withDataDirectory(other),
                 type)) {
       assertThat(a.awaitReady(TIMEOUT) && b.awaitReady(TIMEOUT)).isTrue();
       for (int i = 0; i < 10; i++) {

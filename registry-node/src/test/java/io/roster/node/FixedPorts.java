@@ -16,7 +16,7 @@ final class FixedPorts {
   static NodeOptions loopback(String name) {
     while (true) {
       int base = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-      var options = NodeOptions.loopback(name).port(base);
+      var options = NodeOptions.loopback(name).withStore("memory").port(base);
       int admin = options.admin().getPort();
       if (IntStream.of(options.gossipPort(), options.linkPort(), admin, options.arbiterPort())
           .allMatch(FixedPorts::isFree)) {

@@ -64,7 +64,7 @@ final class JobStatusIT {
   @Test
   void the_list_and_the_metrics_tell_waiting_jobs_from_running_ones() throws Exception {
     var type = WorkerType.perId("owner", Owner.class, it -> new Owner(it, job));
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), type, job)) {
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type, job)) {
       try {
         node.worker(type, "ada").cast(new Start("fails"), TIMEOUT).orElseThrow();
         awaitText(node, "/workers?prefix=job.", "\"waiting for a retry\"");

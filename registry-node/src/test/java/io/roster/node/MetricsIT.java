@@ -10,6 +10,7 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.io.IOException;
@@ -52,7 +53,8 @@ class MetricsIT {
   void messages_calls_mailboxes_and_restarts_reach_prometheus_and_another_registry()
       throws Exception {
     var own = new SimpleMeterRegistry();
-    try (var node = RosterNode.loopback("a").module(TYPE).start()) {
+    try (var node =
+        RosterNode.builder(NodeOptions.loopback("a").withStore("memory")).module(TYPE).start()) {
       node.metrics().bindTo(own);
       node.awaitReady(TIMEOUT);
       var door = node.worker(TYPE, "front");

@@ -79,10 +79,13 @@ final class NodeJvm implements AutoCloseable {
     return new NodeJvm(builder.start(), out, err);
   }
 
-  /** A node on free ports. */
+  /** A node on free ports, by default with the memory store. */
   static NodeJvm node(Path folder, String name, String... more) throws IOException {
     var arguments = new ArrayList<>(List.of("node", "--name", name, "--port", "0", "--json"));
     arguments.addAll(List.of(more));
+    if (arguments.stream().noneMatch(it -> it.matches("--store(=.*)?"))) {
+      arguments.add("--store=memory");
+    }
     return start(folder, arguments.toArray(String[]::new));
   }
 

@@ -21,7 +21,9 @@ public enum NodeMode {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  public RosterNode start(NodeOptions options, RosterModule... modules) throws NodeStartException {
+  /** The store is memory, unless {@code given} has another. */
+  public RosterNode start(NodeOptions given, RosterModule... modules) throws NodeStartException {
+    NodeOptions options = withSomeStore(given);
     NodeOptions voter = options.withQuorum(options.name().value());
     return switch (this) {
       case DEFAULT -> RosterNode.start(options, modules);
@@ -33,14 +35,19 @@ public enum NodeMode {
   /** Starts a node that does not vote, beside one that {@link #start} has returned. */
   public RosterNode join(RosterNode first, NodeOptions options, RosterModule... modules)
       throws NodeStartException {
-    NodeOptions joining = options.withSeeds(List.of(HostPort.of(first.gossipAddress())));
+    NodeOptions joining =
+        withSomeStore(options).withSeeds(List.of(HostPort.of(first.gossipAddress())));
     return RosterNode.start(
         this == DEFAULT ? joining : joining.withQuorum(first.id().name().value()), modules);
   }
 
+  private static NodeOptions withSomeStore(NodeOptions options) {
+    return options.hasStore() ? options : options.withStore("memory");
+  }
+
   private static RosterNode startBesideNodeThatLeaves(NodeOptions voter, RosterModule... modules)
       throws NodeStartException {
-    var options = NodeOptions.loopback("old").withCluster(voter.cluster());
+    var options = withSomeStore(NodeOptions.loopback("old").withCluster(voter.cluster()));
     try (var old = RosterNode.start(options.withSecurity(voter.security()), modules)) {
       return RosterNode.start(voter.withSeeds(List.of(HostPort.of(old.gossipAddress()))), modules);
     }

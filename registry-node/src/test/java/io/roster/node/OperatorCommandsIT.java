@@ -69,7 +69,7 @@ class OperatorCommandsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    node = RosterNode.start(NodeOptions.loopback("a"), CART);
+    node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), CART);
     assertThat(node.awaitReady(TIMEOUT)).isTrue();
     for (String id : List.of("list-1", "list-2", "list-3")) {
       assertThat(call(id, "{\"item\":\"book\",\"count\":1}")).endsWith("book 1\"");
@@ -186,8 +186,10 @@ class OperatorCommandsIT {
 
   @Test
   void doctor_names_a_dead_node() throws Exception {
-    try (var a = RosterNode.start(NodeOptions.loopback("a"))) {
-      var b = RosterNode.start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())));
+    try (var a = RosterNode.start(NodeOptions.loopback("a").withStore("memory"))) {
+      var b =
+          RosterNode.start(
+              NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withStore("memory"));
       try {
         await().atMost(TIMEOUT).until(() -> run(a, "members --prefix b").contains("alive"));
       } finally {

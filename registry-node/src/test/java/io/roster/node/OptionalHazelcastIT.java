@@ -286,6 +286,7 @@ class OptionalHazelcastIT {
             .filter(it -> !it.id().name().value().equals(name))
             .map(it -> HostPort.of(it.gossipAddress()));
     return NodeOptions.loopback(name)
+        .withStore("memory")
         .withSeeds(seeds.toList())
         .withDataDirectory(root.resolve(name));
   }

@@ -62,10 +62,13 @@ class OverloadIT {
 
   @BeforeEach
   void start() throws Exception {
-    a = RosterNode.start(NodeOptions.loopback("a"), type);
+    a = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type);
     b =
         RosterNode.start(
-            NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDrainTimeout(LONG), type);
+            NodeOptions.loopback("b", HostPort.of(a.gossipAddress()))
+                .withStore("memory")
+                .withDrainTimeout(LONG),
+            type);
     assertThat(b.awaitReady(LONG)).isTrue();
   }
 

@@ -89,9 +89,11 @@ class OwnProcessesIT {
 
   @BeforeAll
   static void start() throws Exception {
-    b = RosterNode.start(NodeOptions.loopback("b"), MODULE);
+    b = RosterNode.start(NodeOptions.loopback("b").withStore("memory"), MODULE);
     var seeds = List.of(HostPort.of(b.gossipAddress()));
-    a = RosterNode.start(NodeOptions.loopback("a").withSeeds(seeds).withWeight(0), MODULE);
+    a =
+        RosterNode.start(
+            NodeOptions.loopback("a").withStore("memory").withSeeds(seeds).withWeight(0), MODULE);
     assertThat(a.awaitReady(TIMEOUT)).isTrue();
   }
 

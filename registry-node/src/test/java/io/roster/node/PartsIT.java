@@ -16,6 +16,7 @@ import io.roster.node.admin.Admin;
 import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
 import io.roster.node.internal.NodeStopper;
 import io.roster.worker.RosterModule;
@@ -251,7 +252,11 @@ class PartsIT {
   }
 
   private static RosterNode start(String name, InetSocketAddress... seeds) throws Exception {
-    var node = RosterNode.loopback(name, seeds).module(new CounterModule()).start();
+    var options =
+        NodeOptions.loopback(name)
+            .withStore("memory")
+            .withSeeds(Stream.of(seeds).map(HostPort::of).toList());
+    var node = RosterNode.builder(options).module(new CounterModule()).start();
     assertThat(node.awaitReady(TIMEOUT)).isTrue();
     return node;
   }

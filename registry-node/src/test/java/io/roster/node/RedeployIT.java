@@ -95,9 +95,11 @@ class RedeployIT {
     @Override
     public Integer call() throws Exception {
       var type = WorkerType.perId("cart", Cart.class, _ -> new Cart());
-      try (var a = RosterNode.start(NodeOptions.loopback("a"), type);
+      try (var a = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type);
           var b =
-              RosterNode.start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())), type);
+              RosterNode.start(
+                  NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withStore("memory"),
+                  type);
           var client = RosterClient.connect(HostPort.of(b.linkAddress()).toString(), type)) {
         var _ = a.worker(type, "1").call(Application::add, PATIENCE).orElseThrow();
         var _ = b.worker(type, "1").call(Application::add, PATIENCE).orElseThrow();

@@ -68,10 +68,10 @@ class RollingRestartIT {
   @Test
   void no_call_fails_and_no_write_is_lost_while_every_node_restarts() throws Exception {
     // Calls from inside the cluster need a node that stays.
-    var caller = start(NodeOptions.loopback("caller").withWeight(0));
+    var caller = start(NodeOptions.loopback("caller").withStore("memory").withWeight(0));
     var restarted = new ArrayList<RosterNode>();
     for (var name : List.of("a", "b")) {
-      restarted.add(start(NodeOptions.loopback(name)));
+      restarted.add(start(NodeOptions.loopback(name).withStore("memory")));
     }
     try (var client = connect(restarted.getFirst());
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -88,7 +88,7 @@ class RollingRestartIT {
           awaitCalls();
           node.leave();
           nodes.remove(node);
-          start(NodeOptions.loopback(node.id().name().value()));
+          start(NodeOptions.loopback(node.id().name().value()).withStore("memory"));
         }
         awaitCalls();
       } finally {
@@ -109,8 +109,13 @@ class RollingRestartIT {
           handling.complete(true);
           release.join();
         };
-    var entry = start(NodeOptions.loopback("entry").withWeight(0).withDrainTimeout(TIMEOUT));
-    start(NodeOptions.loopback("owner"));
+    var entry =
+        start(
+            NodeOptions.loopback("entry")
+                .withStore("memory")
+                .withWeight(0)
+                .withDrainTimeout(TIMEOUT));
+    start(NodeOptions.loopback("owner").withStore("memory"));
     try (var client = connect(entry)) {
       var slow = client.worker(type, "slow");
       var reply =

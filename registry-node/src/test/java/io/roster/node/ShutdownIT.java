@@ -66,7 +66,9 @@ class ShutdownIT {
   void workers_that_did_not_move_in_time_are_reported_as_stopped() throws Exception {
     try (var a = start("a")) {
       var options =
-          NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDrainTimeout(Duration.ZERO);
+          NodeOptions.loopback("b", HostPort.of(a.gossipAddress()))
+              .withStore("memory")
+              .withDrainTimeout(Duration.ZERO);
       var b = RosterNode.builder(options).module(new CounterModule()).start();
       startWorkers(a);
       await()
@@ -138,7 +140,10 @@ class ShutdownIT {
 
     left.close();
     crashed.crash();
-    try (var _ = RosterNode.builder(NodeOptions.loopback("c")).withoutShutdownHook().start()) {
+    try (var _ =
+        RosterNode.builder(NodeOptions.loopback("c").withStore("memory"))
+            .withoutShutdownHook()
+            .start()) {
       assertThat(shutdownHooks()).isEmpty();
     }
   }
@@ -178,7 +183,7 @@ class ShutdownIT {
             action.run(node);
           }
         };
-    return RosterNode.builder(NodeOptions.loopback("a")).module(module).start();
+    return RosterNode.builder(NodeOptions.loopback("a").withStore("memory")).module(module).start();
   }
 
   /** Names of the threads that the JVM would start for nodes. */
@@ -193,7 +198,9 @@ class ShutdownIT {
   }
 
   private static RosterNode start(String name) throws NodeStartException {
-    return RosterNode.builder(NodeOptions.loopback(name)).module(new CounterModule()).start();
+    return RosterNode.builder(NodeOptions.loopback(name).withStore("memory"))
+        .module(new CounterModule())
+        .start();
   }
 
   private NodeJvm app(RosterNode seed, List<String> names) throws Exception {

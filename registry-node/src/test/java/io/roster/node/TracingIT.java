@@ -70,7 +70,7 @@ class TracingIT {
   void an_asynchronous_call_that_waits_for_its_worker_stays_in_its_trace() throws Exception {
     var type =
         WorkerType.perId("ids", CounterModule.Counter.class, _ -> new CounterModule.Counter(0));
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), type);
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type);
         var client = RosterClient.connect("localhost:" + node.linkAddress().getPort(), type)) {
       for (Workers caller : List.of(node, client)) {
         var root = TELEMETRY.getOpenTelemetry().getTracer("test").spanBuilder("order").startSpan();
@@ -98,7 +98,7 @@ class TracingIT {
   }
 
   private static RosterNode start(String name, HostPort... seeds) throws Exception {
-    return RosterNode.builder(NodeOptions.loopback(name, seeds))
+    return RosterNode.builder(NodeOptions.loopback(name, seeds).withStore("memory"))
         .module(new CounterModule())
         .start();
   }

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Timeout;
 class WorkerCommandsIT {
   @Test
   void commands_list_call_and_kill_a_worker() throws Exception {
-    try (var node = RosterNode.loopback("a").module(new CounterModule()).start()) {
+    try (var node =
+        RosterNode.builder(NodeOptions.loopback("a").withStore("memory"))
+            .module(new CounterModule())
+            .start()) {
       assertThat(node.awaitReady(Duration.ofSeconds(30))).isTrue();
       var pid =
           node.fleet()
@@ -38,7 +41,10 @@ class WorkerCommandsIT {
 
   @Test
   void commands_start_and_stop_a_worker_and_reverse_a_drain() throws Exception {
-    try (var node = RosterNode.loopback("a").module(new CounterModule()).start()) {
+    try (var node =
+        RosterNode.builder(NodeOptions.loopback("a").withStore("memory"))
+            .module(new CounterModule())
+            .start()) {
       assertThat(node.awaitReady(Duration.ofSeconds(30))).isTrue();
 
       assertThat(run(node, "workers start w/1 counter {\"value\":7}"))
@@ -70,7 +76,7 @@ class WorkerCommandsIT {
   void commands_start_a_worker_with_an_id_and_delete_its_state() throws Exception {
     var type =
         WorkerType.perId("counter", CounterModule.Counter.class, _ -> new CounterModule.Counter(0));
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), type)) {
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type)) {
       assertThat(node.awaitReady(Duration.ofSeconds(30))).isTrue();
 
       assertThat(run(node, "workers start ada counter"))

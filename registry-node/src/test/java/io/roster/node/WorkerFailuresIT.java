@@ -65,7 +65,7 @@ final class WorkerFailuresIT {
   @Test
   void failures_reach_the_client_the_list_the_events_the_verdict_and_the_metrics()
       throws Exception {
-    try (var entry = RosterNode.start(NodeOptions.loopback("a"), type);
+    try (var entry = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type);
         var owner = RosterNode.start(ownerOptions(entry), type);
         var client = connect(entry, owner)) {
       var room = client.worker(type, "lobby");
@@ -117,7 +117,9 @@ final class WorkerFailuresIT {
   }
 
   private static NodeOptions ownerOptions(RosterNode seed) {
-    return NodeOptions.loopback("b", HostPort.of(seed.gossipAddress())).withRoles(List.of("rooms"));
+    return NodeOptions.loopback("b", HostPort.of(seed.gossipAddress()))
+        .withStore("memory")
+        .withRoles(List.of("rooms"));
   }
 
   private RosterClient connect(RosterNode entry, RosterNode owner) throws InterruptedException {

@@ -96,7 +96,11 @@ class WorkerPlacementIT {
   private RosterNode start(String name, Set<String> roles, RosterModule module, HostPort... seeds)
       throws Exception {
 
-    var options = NodeOptions.loopback(name, seeds).withDataDirectory(folder).withRoles(roles);
+    var options =
+        NodeOptions.loopback(name, seeds)
+            .withStore("memory")
+            .withDataDirectory(folder)
+            .withRoles(roles);
     var node = RosterNode.builder(options).module(module).start();
     nodes.add(node);
     return node;

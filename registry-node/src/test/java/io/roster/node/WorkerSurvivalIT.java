@@ -92,7 +92,8 @@ class WorkerSurvivalIT {
         List.of(seeds).stream()
             .map(seed -> HostPort.of(seed.gossipAddress()))
             .toArray(HostPort[]::new);
-    return RosterNode.builder(NodeOptions.loopback(name, addresses).withPreset(preset))
+    return RosterNode.builder(
+            NodeOptions.loopback(name, addresses).withStore("memory").withPreset(preset))
         .module(new CounterModule())
         .start();
   }

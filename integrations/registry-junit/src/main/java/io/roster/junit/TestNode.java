@@ -55,7 +55,7 @@ final class TestNode {
 
   TestNode(
       NodeOptions options, long incarnation, ClusterLoop loop, Topology topology, Tracing tracing) {
-    this.options = options;
+    this.options = options.hasStore() ? options : options.withStore("memory");
     id = new NodeId(options.name(), incarnation);
     inbox = loop.new Inbox();
     system =

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.NoStoreException;
 import io.roster.worker.ObjectSource;
 import io.roster.worker.RosterModule;
 import java.util.Optional;
@@ -36,7 +37,7 @@ final class NodeBeans {
         || options.storeDataSource().isPresent()) {
       return options;
     }
-    if (options.storeUrl().isPresent()) {
+    if (options.hasStore()) {
       throw new RosterStartupException(
           "expected either roster.store or roster.use-data-source=true, got: both");
     }
@@ -65,8 +66,19 @@ final class NodeBeans {
     try {
       return (options.modules().isEmpty() ? builder : builder.withModulesFound()).start();
     } catch (NodeStartException e) {
-      throw new RosterStartupException(e);
+      throw NoStoreException.findIn(e)
+          .map(it -> new RosterStartupException(describeStores(it, context)))
+          .orElseGet(() -> new RosterStartupException(e));
     }
+  }
+
+  /** The starter creates no tables in the application's database unless it is told to. */
+  private static String describeStores(NoStoreException refusal, ApplicationContext context) {
+    return refusal.describe("roster.store=%s")
+        + (context.getBeanNamesForType(DataSource.class).length == 0
+            ? ""
+            : ". To use the application's DataSource, in whose database Roster then creates its"
+                + " tables, set roster.use-data-source=true instead");
   }
 
   @Bean

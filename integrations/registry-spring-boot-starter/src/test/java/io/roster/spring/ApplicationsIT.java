@@ -115,6 +115,7 @@ class ApplicationsIT {
                 "server.address=127.0.0.1",
                 "server.port=0",
                 "roster.port=0",
+                "roster.store=memory",
                 "spring.main.banner-mode=off",
                 "management.endpoints.web.exposure.include=health,prometheus",
                 "management.endpoint.health.show-details=always")

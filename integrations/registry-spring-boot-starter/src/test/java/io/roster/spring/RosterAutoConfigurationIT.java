@@ -54,7 +54,7 @@ class RosterAutoConfigurationIT {
   @Test
   void a_node_with_its_own_options_runs_injected_workers_and_survives_a_pause_of_the_context() {
     runner
-        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own"))
+        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own").withStore("memory"))
         .withBean(Signature.class, () -> new Signature("call "))
         .withUserConfiguration(Injected.class)
         .run(
@@ -76,7 +76,7 @@ class RosterAutoConfigurationIT {
         WorkerType.of(
             "declared", Tally.class, String.class, (_, text) -> new Tally(new Signature(text)));
     runner
-        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own"))
+        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own").withStore("memory"))
         .withBean(WorkerType.class, () -> type)
         .run(
             context -> {
@@ -103,7 +103,7 @@ class RosterAutoConfigurationIT {
     Duration patience = Duration.ofMinutes(1);
 
     traced
-        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own"))
+        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own").withStore("memory"))
         .run(
             node -> {
               int port = node.getBean(RosterNode.class).linkAddress().getPort();
@@ -167,6 +167,20 @@ class RosterAutoConfigurationIT {
     node.run(context -> assertThat(storeOf(context.getBean(RosterNode.class))).isEmpty());
     node.withPropertyValues("roster.use-data-source=true", "roster.store=jdbc:sqlite:other.db")
         .run(context -> assertThat(context).getFailure().hasMessageContaining("got: both"));
+  }
+
+  @Test
+  void workers_need_a_chosen_store_and_the_refusal_offers_the_data_source(@TempDir Path folder) {
+    nodeWithDataSource("jdbc:sqlite:" + folder.resolve("app.db"))
+        .withBean(Signature.class, () -> new Signature("call "))
+        .withUserConfiguration(Injected.class)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContainingAll("roster.store=memory", "roster.use-data-source=true"));
+
+    assertThat(folder).isEmptyDirectory();
   }
 
   @Test

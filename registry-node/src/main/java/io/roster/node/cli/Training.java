@@ -9,6 +9,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
@@ -162,6 +163,7 @@ final class Training {
     return OptionsReader.layered(config, Map.of("ROSTER_NAME", name), Map.of())
         .node()
         .port(0)
+        .withStore(StoreUrl.MEMORY)
         .withDataDirectory(folder.resolve(name))
         .withClientOwns("client/");
   }

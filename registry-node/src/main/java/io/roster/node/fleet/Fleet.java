@@ -32,6 +32,8 @@ public interface Fleet extends Workers, AutoCloseable {
    * all nodes. On a running node, this method then waits for the store, for up to 30 seconds.
    *
    * @throws IllegalArgumentException if another type has the same alias
+   * @throws IllegalStateException if the type stores a state, and the node's options choose no
+   *     store
    */
   void register(WorkerType<?, ?, ?> type);
 

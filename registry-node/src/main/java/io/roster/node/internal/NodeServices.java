@@ -127,6 +127,7 @@ public record NodeServices(
             options.dataDirectory(),
             options.messageBytesMax(),
             options.drainTimeout(),
+            options.hasStore(),
             hasSeeds,
             options.limits().processesMax());
     NodeFleet fleet = stops.push("workers", NodeFleet.start(fleetPorts, ports.storage(), settings));

@@ -68,7 +68,7 @@ class EmbeddingDocsIT {
 
   @Test
   void a_node_and_a_client_call_the_same_worker() throws Exception {
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), Counter.TYPE);
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), Counter.TYPE);
         var client =
             RosterClient.connect("localhost:" + node.linkAddress().getPort(), Counter.TYPE)) {
       int first = client.worker(Counter.TYPE, "ada").call(reply -> new Counter.Add(1, reply));
@@ -79,7 +79,7 @@ class EmbeddingDocsIT {
 
   @Test
   void a_call_with_a_timeout_returns_its_outcome() throws Exception {
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), Counter.TYPE)) {
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), Counter.TYPE)) {
       var counter = node.worker(Counter.TYPE, "ada");
       CallResult<Integer> result = counter.call(reply -> new Counter.Add(1, reply), TIMEOUT);
       String text =
@@ -94,7 +94,7 @@ class EmbeddingDocsIT {
 
   @Test
   void calls_run_in_parallel_without_a_thread_each() throws Exception {
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), Counter.TYPE)) {
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), Counter.TYPE)) {
       CompletableFuture<Integer> ada =
           node.worker(Counter.TYPE, "ada").callAsync(reply -> new Counter.Add(1, reply));
       CompletableFuture<Integer> bob =
@@ -107,7 +107,7 @@ class EmbeddingDocsIT {
   @Test
   void a_declared_worker_has_a_typed_reference() throws Exception {
     var type = WorkerType.of("total", Counter.class, String.class, (_, _) -> new Counter());
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), type)) {
+    try (var node = RosterNode.start(NodeOptions.loopback("a").withStore("memory"), type)) {
       var _ = node.fleet().start("visitors", type, "");
       int total = node.worker(type, "visitors").call(reply -> new Counter.Add(1, reply));
       assertThat(total).isEqualTo(1);
@@ -130,7 +130,7 @@ class EmbeddingDocsIT {
             .withAddress(address, address)
             .withPreset(Preset.LAN);
     // @end
-    try (var node = RosterNode.start(options, Counter.TYPE)) {
+    try (var node = RosterNode.start(options.withStore("memory"), Counter.TYPE)) {
       String addresses = "localhost:" + node.linkAddress().getPort();
       var client =
           RosterClient.builder("shop", clientSecret)

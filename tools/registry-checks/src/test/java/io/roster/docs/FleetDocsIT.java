@@ -120,7 +120,7 @@ class FleetDocsIT {
   @BeforeAll
   static void start() throws Exception {
     node =
-        RosterNode.builder(NodeOptions.loopback("a"))
+        RosterNode.builder(NodeOptions.loopback("a").withStore("memory"))
             .module(new ShopModule())
             .module(new BankModule())
             .start();

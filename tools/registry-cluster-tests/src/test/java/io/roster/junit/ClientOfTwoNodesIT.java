@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.roster.net.client.RosterClient;
 import io.roster.net.options.Cookie;
 import io.roster.node.RosterNode;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
 import io.roster.worker.TopicSubscription;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -23,8 +25,15 @@ class ClientOfTwoNodesIT {
 
   @Test
   void a_client_hears_a_worker_and_the_node_that_it_is_not_connected_to() throws Exception {
-    var a = RosterNode.loopback("a").module(words.perId).start();
-    var b = RosterNode.loopback("b", a.gossipAddress()).module(words.perId).start();
+    var a =
+        RosterNode.builder(NodeOptions.loopback("a").withStore("memory"))
+            .module(words.perId)
+            .start();
+    var b =
+        RosterNode.builder(
+                NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withStore("memory"))
+            .module(words.perId)
+            .start();
     var builder = RosterClient.builder("roster", Cookie.DEVELOPMENT).module(words.perId);
     try (var client = builder.address(a.linkAddress()).withoutDiscovery().open()) {
       assertThat(a.awaitReady(Scripted.TIMEOUT) && b.awaitReady(Scripted.TIMEOUT)).isTrue();

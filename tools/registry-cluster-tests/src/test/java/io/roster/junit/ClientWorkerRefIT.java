@@ -14,7 +14,7 @@ class ClientWorkerRefIT extends WorkerRefContract {
   private RosterClient client;
 
   NodeOptions options() {
-    return NodeOptions.loopback("a");
+    return NodeOptions.loopback("a").withStore("memory");
   }
 
   @Override

@@ -35,7 +35,7 @@ public enum Mode {
 
   /** Options for a node whose clients may own any name, and whose registrations outlast a stall. */
   public static NodeOptions options(String name) {
-    var options = NodeOptions.loopback(name).withClientOwns("*");
+    var options = NodeOptions.loopback(name).withStore("memory").withClientOwns("*");
     return options.withNames(options.names().withRegisterTimeout(TIMEOUT));
   }
 
@@ -81,7 +81,8 @@ public enum Mode {
    * Starts a node with real ports. With voters it is the only one, and waits seconds for its first
    * grant, so tag those runs {@code slow}.
    */
-  RosterNode startFirst(NodeOptions options, RosterModule... modules) throws NodeStartException {
+  RosterNode startFirst(NodeOptions given, RosterModule... modules) throws NodeStartException {
+    NodeOptions options = withSomeStore(given);
     NodeOptions voter = options.withQuorum(options.name().value());
     return switch (this) {
       case DEFAULT -> RosterNode.start(options, modules);
@@ -101,9 +102,13 @@ public enum Mode {
   /** Starts a node that does not vote, beside one that {@link #startFirst} has returned. */
   RosterNode join(RosterNode first, NodeOptions options, RosterModule... modules)
       throws NodeStartException {
-    NodeOptions joining = seeded(options, first);
+    NodeOptions joining = seeded(withSomeStore(options), first);
     return RosterNode.start(
         this == DEFAULT ? joining : joining.withQuorum(first.id().name().value()), modules);
+  }
+
+  private static NodeOptions withSomeStore(NodeOptions options) {
+    return options.hasStore() ? options : options.withStore("memory");
   }
 
   private static NodeOptions seeded(NodeOptions options, RosterNode seed) {

@@ -88,7 +88,8 @@ class ReleasedDirectoriesIT {
     if (release.number() >= 7) {
       var seen =
           new SeenFile(
-              DiskFolder.ofNode(folder.resolve("b"), "b"), NodeOptions.loopback("b").cluster());
+              DiskFolder.ofNode(folder.resolve("b"), "b"),
+              NodeOptions.loopback("b").withStore("memory").cluster());
       var remembered = LogCodec.SEEN.decodeLogged(seen.read().orElseThrow());
       assertThat(remembered.seats().voters()).containsExactly(new NodeName("a"));
       assertThat(remembered.lineage()).isEqualTo(logOfA().snapshot().lineage());
@@ -130,6 +131,7 @@ class ReleasedDirectoriesIT {
   private RosterNode start(String name, RosterModule module, String... voters) throws Exception {
     var options =
         NodeOptions.loopback(name)
+            .withStore("memory")
             .port(ports.of(name))
             .withPreset(Preset.LAN)
             .withQuorum(voters)

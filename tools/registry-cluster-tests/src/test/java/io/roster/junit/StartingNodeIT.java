@@ -132,12 +132,15 @@ class StartingNodeIT {
   /** The usual timeout of a registration begins only after the wait. */
   private static NodeOptions voter(String name) {
     return NodeOptions.loopback(name)
+        .withStore("memory")
         .withQuorum("a", "b", "c")
         .withNames(NamesOptions.DEFAULT.withRegisterTimeout(Duration.ofNanos(1)));
   }
 
   private static NodeOptions options(String name) {
-    return NodeOptions.loopback(name).withNames(NamesOptions.DEFAULT.withRegisterTimeout(TIMEOUT));
+    return NodeOptions.loopback(name)
+        .withStore("memory")
+        .withNames(NamesOptions.DEFAULT.withRegisterTimeout(TIMEOUT));
   }
 
   private RosterNode start(NodeOptions options, RosterModule... modules) throws NodeStartException {

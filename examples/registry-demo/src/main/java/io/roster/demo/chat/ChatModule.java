@@ -2,12 +2,11 @@ package io.roster.demo.chat;
 
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
-import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.worker.ModuleContext;
 
 /**
- * Installs the rooms on every node that has the demo on its class path, and the moderator on the
- * nodes of a demo.
+ * Installs the rooms and the moderator on the nodes of a demo. Other nodes may have it on their
+ * class path, and need no store for it.
  */
 public final class ChatModule implements NodeModule {
 
@@ -15,11 +14,8 @@ public final class ChatModule implements NodeModule {
 
   @Override
   public void install(ModuleContext context) {
-    // An application in a drill may have a type "room" of its own.
-    if (!Boolean.getBoolean(NodeProbe.PROPERTY)) {
-      context.worker(ChatRoom.TYPE);
-    }
     if (isInDemo) {
+      context.worker(ChatRoom.TYPE);
       Moderator.install(context);
     }
   }

@@ -186,7 +186,7 @@ class DoctorIT {
             .withRunningMax(2)
             .withRetries(1, Duration.ofSeconds(1))
             .withTimeout(Duration.ofSeconds(1));
-    try (var node = start(NodeOptions.loopback("a"), customer, hangs)) {
+    try (var node = start(NodeOptions.loopback("a").withStore("memory"), customer, hangs)) {
       act(node, it -> it.startJob(hangs, new Cents(1)));
       awaitDoctor(node, "no hung jobs warn warning: job.hangs");
       act(node, it -> it.startJob(hangs, new Cents(2)));

@@ -155,7 +155,7 @@ class ExportIT {
 
   @Test
   void workers_move_between_stores_and_numbers_of_shards() throws Exception {
-    RosterNode first = start(NodeOptions.loopback("first"));
+    RosterNode first = start(NodeOptions.loopback("first").withStore("memory"));
     List<String> ids = IntStream.range(0, 1_100).mapToObj(n -> "é" + n).toList();
     inParallel(ids.stream().map(id -> () -> append(first, id, id).orElseThrow()));
     var _ = append(first, "large", "x".repeat(5 << 20)).orElseThrow();
@@ -163,7 +163,9 @@ class ExportIT {
     var _ = append(first, "diary", " diary").orElseThrow();
 
     RosterNode last = first;
-    for (var options : List.of(sqlite("sql").withStoreShards(7), NodeOptions.loopback("last"))) {
+    for (var options :
+        List.of(
+            sqlite("sql").withStoreShards(7), NodeOptions.loopback("last").withStore("memory"))) {
       String file = file(options.name() + ".roster");
       assertThat(roster(last, "export", "--json", file).count("workers")).isEqualTo(1_102);
       last = start(options);
@@ -184,7 +186,7 @@ class ExportIT {
 
   @Test
   void a_state_of_almost_64_mib_is_stored_exported_and_imported() throws Exception {
-    RosterNode from = start(NodeOptions.loopback("from"));
+    RosterNode from = start(NodeOptions.loopback("from").withStore("memory"));
     int length = append(from, "large", "x".repeat(63 << 20)).orElseThrow();
     assertThat(append(from, "large", "x".repeat(2 << 20)).toString()).contains("withStateBytesMax");
     assertThat(roster(from, "export", file("f")).code()).isZero();
@@ -199,12 +201,13 @@ class ExportIT {
   @Requires(Requirement.POSTGRES)
   void timers_labels_and_deleted_workers_move_between_all_stores() throws Exception {
     var rows = List.of(parked("a", 3, false), parked("b", 2, true), parked("c", 1, false));
-    RosterNode last = start(NodeOptions.loopback("first"));
+    RosterNode last = start(NodeOptions.loopback("first").withStore("memory"));
     await().atMost(PATIENCE).ignoreExceptions().until(insertion(last, rows));
 
     try (var server = LocalPostgres.start()) {
       var postgres = NodeOptions.loopback("postgres").withStore(server.url());
-      for (var options : List.of(sqlite("sql"), postgres, NodeOptions.loopback("last"))) {
+      for (var options :
+          List.of(sqlite("sql"), postgres, NodeOptions.loopback("last").withStore("memory"))) {
         String file = file(options.name() + ".roster");
         assertThat(roster(last, "export", "--json", file).count("ids")).isEqualTo(3);
         last = start(options);
@@ -287,7 +290,7 @@ class ExportIT {
   void pages_of_workers_leave_out_deleted_ones_and_are_full() throws Exception {
     var rows =
         IntStream.range(1_000, 2_000).mapToObj(n -> parked("" + n, 1, n % 400 != 0)).toList();
-    RosterNode node = start(NodeOptions.loopback("a"));
+    RosterNode node = start(NodeOptions.loopback("a").withStore("memory"));
 
     await().atMost(PATIENCE).ignoreExceptions().until(insertion(node, rows));
 
@@ -317,7 +320,7 @@ class ExportIT {
 
   @Test
   void a_frozen_export_has_exactly_the_acknowledged_writes() throws Exception {
-    RosterNode from = start(NodeOptions.loopback("from"));
+    RosterNode from = start(NodeOptions.loopback("from").withStore("memory"));
     RosterNode to = start(sqlite("to"));
     var writes = new AtomicInteger();
     var writers = Executors.newVirtualThreadPerTaskExecutor();
@@ -354,7 +357,8 @@ class ExportIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void only_replace_overwrites_a_state(boolean isInMemory) throws Exception {
-    RosterNode node = start(isInMemory ? NodeOptions.loopback("a") : sqlite("a"));
+    RosterNode node =
+        start(isInMemory ? NodeOptions.loopback("a").withStore("memory") : sqlite("a"));
     var _ = node.fleet().start("diary", DIARY, "").orElseThrow();
     Stream.of("diary", "1", "2").forEach(id -> append(node, id, "x").orElseThrow());
     assertThat(roster(node, "export", file("f")).code()).isZero();

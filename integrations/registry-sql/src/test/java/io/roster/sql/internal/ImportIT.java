@@ -148,8 +148,9 @@ class ImportIT {
   @Test
   void replace_holds_the_running_workers_of_all_nodes_until_it_ends_or_is_given_up()
       throws Exception {
-    RosterNode a = start(NodeOptions.loopback("a"));
-    RosterNode b = start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())));
+    RosterNode a = start(NodeOptions.loopback("a").withStore("memory"));
+    RosterNode b =
+        start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withStore("memory"));
     await().atMost(PATIENCE).until(() -> a.hasAllCopies() && b.hasAllCopies());
     var _ = a.fleet().drain().get(); // the node that imports runs none of the workers
     assertThat(roster(a, "import", whole)).endsWith("exit 0");

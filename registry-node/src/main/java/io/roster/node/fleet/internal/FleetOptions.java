@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param dataDirectory an existing directory for the list of declared workers
  * @param messageBytesMax the size limit of the links
  * @param drainTimeout {@code roster.stop.drain}
+ * @param hasStore whether the options choose a store, as types with a state require
  * @param hasSeeds whether the node should look for others before it runs workers alone
  */
 public record FleetOptions(
@@ -18,6 +19,7 @@ public record FleetOptions(
     Optional<Path> dataDirectory,
     int messageBytesMax,
     Duration drainTimeout,
+    boolean hasStore,
     boolean hasSeeds,
     int processesMax) {
 

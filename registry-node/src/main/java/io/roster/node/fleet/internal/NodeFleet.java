@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallResult;
+import io.roster.node.config.internal.NoStoreException;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.FleetStats;
@@ -49,6 +50,9 @@ public final class NodeFleet implements Fleet {
 
   @Override
   public void register(WorkerType<?, ?, ?> type) {
+    if (!parts.base.options.hasStore()) {
+      NoStoreException.throwIfStored(List.of(type), List.of());
+    }
     types.register(type);
     parts.base.store.require();
   }

@@ -142,6 +142,7 @@ final class FleetCluster implements AutoCloseable {
         directory,
         LinkOptions.Limits.DEFAULT.frameBytesMax(),
         Duration.ZERO,
+        true,
         false,
         Integer.MAX_VALUE);
   }

@@ -75,7 +75,7 @@ final class GuestNodeIT {
   }
 
   private static NodeOptions options(String name) {
-    return NodeOptions.loopback(name).withRoles(List.of(name));
+    return NodeOptions.loopback(name).withStore("memory").withRoles(List.of(name));
   }
 
   private static RosterNode join(String name, RosterNode seed) throws NodeStartException {

@@ -142,7 +142,9 @@ class HttpCallsIT {
   }
 
   private NodeOptions options(String name) {
-    return NodeOptions.loopback(name).withHttp(InetAddress.getLoopbackAddress(), 0, tokens);
+    return NodeOptions.loopback(name)
+        .withStore("memory")
+        .withHttp(InetAddress.getLoopbackAddress(), 0, tokens);
   }
 
   @AfterAll

@@ -101,7 +101,9 @@ class HttpRegistryIT {
   }
 
   private NodeOptions options(String name) {
-    return NodeOptions.loopback(name).withHttp(InetAddress.getLoopbackAddress(), 0, tokens);
+    return NodeOptions.loopback(name)
+        .withStore("memory")
+        .withHttp(InetAddress.getLoopbackAddress(), 0, tokens);
   }
 
   private PortUser userOf(String prefix, List<Verb> verbs) throws IOException {

@@ -54,7 +54,9 @@ class HttpStandardsIT {
     token = HttpTokens.issue(tokens, "all", List.of(Verb.values()), List.of("*"), List.of("*"));
     node =
         RosterNode.start(
-            NodeOptions.loopback("a").withHttp(InetAddress.getLoopbackAddress(), 0, tokens),
+            NodeOptions.loopback("a")
+                .withStore("memory")
+                .withHttp(InetAddress.getLoopbackAddress(), 0, tokens),
             WorkerType.perId("till", Till.class, _ -> new Till(new LinkedBlockingQueue<>())));
     user = PortUser.of(client, node.httpAddress().orElseThrow()).withToken(token);
   }

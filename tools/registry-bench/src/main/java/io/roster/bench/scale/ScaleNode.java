@@ -50,7 +50,7 @@ final class ScaleNode {
 
   /** Takes the arguments of a node of a load cluster. */
   public static void main(String[] arguments) throws Exception {
-    var options = NodeOptions.loopback(arguments[0]).withCluster(arguments[1]);
+    var options = NodeOptions.loopback(arguments[0]).withCluster(arguments[1]).withStore("memory");
     String url = LoadServer.readUrl();
     if (!url.isEmpty()) {
       options = options.withStore(url);

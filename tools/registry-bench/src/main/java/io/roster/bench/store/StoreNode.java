@@ -87,7 +87,7 @@ final class StoreNode implements CounterCalls {
 
   /** Starts a node with the counters and further types, and waits until it is ready. */
   static RosterNode start(String[] arguments, List<WorkerType<?, ?, ?>> types) throws Exception {
-    var options = NodeOptions.loopback(arguments[0]).withCluster(arguments[1]);
+    var options = NodeOptions.loopback(arguments[0]).withCluster(arguments[1]).withStore("memory");
     String url = LoadServer.readUrl();
     if (!url.isEmpty()) {
       options = options.withStore(url);

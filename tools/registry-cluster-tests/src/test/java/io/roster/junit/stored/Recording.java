@@ -19,7 +19,12 @@ final class Recording {
   private Recording() {}
 
   static NodeOptions options(String name) {
-    return NodeOptions.loopback(name).port(0).withPreset(Preset.LAN);
+    var options = NodeOptions.loopback(name).port(0).withPreset(Preset.LAN);
+    try {
+      return options.withStore("memory");
+    } catch (IllegalArgumentException _) {
+      return options; // up to release 7, memory is the default and has no name
+    }
   }
 
   static void await(String what, Callable<Boolean> condition) throws Exception {

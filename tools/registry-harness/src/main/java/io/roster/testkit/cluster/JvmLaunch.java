@@ -37,10 +37,16 @@ public record JvmLaunch(
     return new JvmLaunch(name, mainClass, arguments, List.of(), Place.HERE);
   }
 
-  /** Runs {@code roster node --json --name=NAME} with further arguments in a small JVM. */
+  /**
+   * Runs {@code roster node --json --name=NAME} with further arguments in a small JVM. The store is
+   * memory unless they name another.
+   */
   public static JvmLaunch node(String name, List<String> arguments) {
     var all = new ArrayList<>(List.of("node", "--json", "--name=" + name));
     all.addAll(arguments);
+    if (arguments.stream().noneMatch(it -> it.matches("--store(=.*)?"))) {
+      all.add("--store=memory");
+    }
     return of(name, Main.class.getName(), all).withSmallJvm(256).withJvmOptions(classCache());
   }
 

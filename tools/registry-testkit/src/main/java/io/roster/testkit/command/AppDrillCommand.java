@@ -248,7 +248,7 @@ final class AppDrillCommand implements RosterCommand {
         check == null || !check.isBlank(), "option --check: expected a command, got: none");
     String url = Strings.nullToEmpty(store);
     if (store != null) {
-      var _ = AdminConsole.option("--store", () -> StoreUrl.parse(url));
+      var _ = AdminConsole.option("--store", () -> StoreUrl.ofDatabase(url));
     }
     var layout = new ClusterLayout(nodes, firstPort(), !noQuorum);
     return new AppPlan(

@@ -141,6 +141,10 @@ final class Lab implements AutoCloseable {
                 "--config=" + options,
                 "--data-dir=" + dataDirectory(name),
                 "--module=" + programs.getLast()));
+    // The changelog's step. Release 7 uses memory without the flag, and does not know the value.
+    if (build.equals(Build.current()) && !Files.readString(options).contains("roster.store =")) {
+      arguments.add("--store=memory");
+    }
     for (var seed : seeds) {
       arguments.add("--seeds=" + gossipAddress(seed));
     }

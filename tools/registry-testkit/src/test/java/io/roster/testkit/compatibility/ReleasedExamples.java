@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
@@ -24,6 +25,11 @@ final class ReleasedExamples {
     for (Path file : release.files(Manual.EXAMPLES + ".*" + files)) {
       copy(file, shell.folder().resolve(release.root().relativize(file)));
     }
+    // The changelog's step for an application that has kept its workers in memory.
+    Files.writeString(
+        shell.folder().resolve("examples/auctions/src/main/resources/application.properties"),
+        "roster.store=memory\n",
+        StandardOpenOption.APPEND);
     publish(version(Build.current()));
     publish(version(release));
     String usual = System.getProperty("user.home") + "/.m2/repository";

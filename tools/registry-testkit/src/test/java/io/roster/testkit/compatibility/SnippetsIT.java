@@ -51,7 +51,8 @@ class SnippetsIT {
     String pages = Manual.of(release).pages();
     var copies = new TreeMap<String, Path>();
     for (Path file : release.files("(?!examples/).*/" + TESTS + ".*/[A-Z]\\w*\\.java")) {
-      copies.put(file.getFileName().toString().replace(".java", ""), copy(file, sources, TESTS));
+      Path copy = chooseMemory(copy(file, sources, TESTS));
+      copies.put(file.getFileName().toString().replace(".java", ""), copy);
     }
     for (String type : Manual.found("<!-- snippet: (\\w+)#", pages).distinct().toList()) {
       Path file = copies.get(type);
@@ -128,6 +129,13 @@ class SnippetsIT {
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> entry.endsWith(".jar") && !Path.of(entry).startsWith(build.root()));
     return Stream.concat(build.classPath().stream(), others).distinct().toList();
+  }
+
+  /** Takes the changelog's step for nodes with workers. A later {@code withStore} overrides it. */
+  private static Path chooseMemory(Path source) throws IOException {
+    String options = "NodeOptions\\.loopback\\((?:[^()]|\\((?:[^()]|\\(\\))*\\))*\\)";
+    String text = Files.readString(source).replaceAll(options, "$0.withStore(\"memory\")");
+    return Files.writeString(source, text);
   }
 
   /** Keeps the part of the file's path that follows {@code base}. */

@@ -85,14 +85,16 @@ final class OperatedNodes implements AutoCloseable {
     return await().atMost(TIMEOUT);
   }
 
-  /** {@code store} is a URL, or empty for none. Does not wait until the node is ready. */
+  /** {@code store} is a URL, or empty for memory. Does not wait until the node is ready. */
   RosterNode launch(String name, String store, HostPort... seeds) throws NodeStartException {
     var options = NodeOptions.loopback(name, seeds);
     return launch(store.isEmpty() ? options : options.withStore(store));
   }
 
   RosterNode launch(NodeOptions options, RosterModule... more) throws NodeStartException {
-    var builder = RosterNode.builder(timeouts.apply(options));
+    var builder =
+        RosterNode.builder(
+            timeouts.apply(options.hasStore() ? options : options.withStore("memory")));
     Stream.of(more).forEach(builder::module);
     var node =
         builder

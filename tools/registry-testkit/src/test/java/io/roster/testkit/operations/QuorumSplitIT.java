@@ -111,7 +111,7 @@ class QuorumSplitIT {
               "roster.quorum.voters",
               List.of("a", "b", "c"));
       var options = OptionsReader.layered(Path.of(""), Map.of(), values).node();
-      var node = RosterNode.start(options, OperatedNodes.BUSY);
+      var node = RosterNode.start(options.withStore("memory"), OperatedNodes.BUSY);
       for (int i = 0; i < COUNTERS; i++) {
         String id = String.valueOf(i);
         Thread.ofPlatform().daemon(false).start(() -> keepCalling(node, id));

@@ -34,7 +34,7 @@ class StoredWorkerPageIT {
   void the_page_shows_a_stored_worker_as_text_once_it_has_the_token(@TempDir Path folder)
       throws Exception {
     var isBroken = new AtomicBoolean();
-    var options = NodeOptions.loopback("a").withAdminToken(TOKEN);
+    var options = NodeOptions.loopback("a").withStore("memory").withAdminToken(TOKEN);
     try (var node = RosterNode.start(options, Desk.type(isBroken), Desk.MODULE);
         var playwright = Chromium.playwright()) {
       Assertions.assertThat(node.awaitReady(TIMEOUT)).isTrue();

@@ -42,6 +42,13 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
     return Map.of(VARIABLE, Json.line(this));
   }
 
+  /** Such a parent runs a cluster for tests, whose store is memory unless another is chosen. */
+  public static NodeOptions withDefaultStore(NodeOptions options) {
+    return options.hasStore() || System.getenv(VARIABLE) == null
+        ? options
+        : options.withStore(StoreUrl.MEMORY);
+  }
+
   /**
    * Does nothing without such a parent. Otherwise it halts the JVM if the options differ, or once
    * the parent has ended.

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * What {@code roster node --check} has found. The components are JSON keys.
@@ -30,7 +31,7 @@ record CheckReport(
 
   record Problem(String topic, String message) {
 
-    static Problem of(Preflight.Problem found) {
+    static Problem of(Preflight.Problem found, Function<Throwable, Optional<String>> rewording) {
       Throwable cause = found.cause();
       String message =
           cause instanceof Exception
@@ -39,11 +40,17 @@ record CheckReport(
       if (found.topic() == Topic.MODULES) {
         message = NodeCommand.withRootCause(message + ModulePath.adviceFor(cause), cause);
       }
-      return new Problem(found.topic().name().toLowerCase(Locale.ROOT), message);
+      return new Problem(
+          found.topic().name().toLowerCase(Locale.ROOT), rewording.apply(cause).orElse(message));
     }
   }
 
-  static CheckReport of(Optional<NodeOptions> options, List<String> modules, Preflight preflight) {
+  /** {@code rewording} returns the message of a problem that the command describes itself. */
+  static CheckReport of(
+      Optional<NodeOptions> options,
+      List<String> modules,
+      Preflight preflight,
+      Function<Throwable, Optional<String>> rewording) {
     // A start reads the options and loads the jars first.
     boolean isUsage =
         preflight.problems().stream()
@@ -59,7 +66,7 @@ record CheckReport(
         isOk ? RosterCommand.OK : failure,
         options.stream().flatMap(it -> it.quorumVoters().stream()).map(NodeName::value).toList(),
         modules,
-        preflight.problems().stream().map(Problem::of).toList(),
+        preflight.problems().stream().map(it -> Problem.of(it, rewording)).toList(),
         preflight.unchecked());
   }
 

@@ -14,6 +14,7 @@ import io.roster.node.cli.Main;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.registry.ChildGroup;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.StoreUrl;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -95,12 +96,18 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
     return start(jvm, flags, ProcessBuilder.Redirect.PIPE, log);
   }
 
-  /** {@code flags} are those of {@code roster node}. Its standard error goes to {@code log}. */
+  /**
+   * {@code flags} are those of {@code roster node}, by default with the memory store. Its standard
+   * error goes to {@code log}.
+   */
   public static ChildNode start(
       ChildJvm jvm, List<String> flags, ProcessBuilder.Redirect output, Path log)
       throws IOException {
     var builder = jvm.builder(ChildNode.class.getName(), COMMAND).redirectOutput(output);
     builder.command().addAll(flags);
+    if (flags.stream().noneMatch(it -> it.startsWith("--store="))) {
+      builder.command().add("--store=" + StoreUrl.MEMORY);
+    }
     builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     long logStart = log.toFile().length();
     return new ChildNode(builder.start(), log, logStart, Optional.empty());

@@ -13,6 +13,7 @@ import io.roster.node.config.BadOption;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.NoStoreException;
 import io.roster.node.config.internal.Preflight;
 import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.internal.NodeParts;
@@ -115,7 +116,9 @@ public final class NodeCommand implements RosterCommand {
       node = RosterNode.builder(options).withModulesFound().withoutShutdownHook().start();
     } catch (NodeStartException e) {
       throw CommandFailure.failed(
-          options.modules().isEmpty() ? e.getMessage() : withRootCause(e.getMessage(), e));
+          describeStores(e)
+              .orElse(
+                  options.modules().isEmpty() ? e.getMessage() : withRootCause(e.getMessage(), e)));
     }
     if (options.security().secret().isDevelopment()) {
       note(
@@ -147,9 +150,19 @@ public final class NodeCommand implements RosterCommand {
     var _ = preflight.option(this::readyLimit);
     Optional<NodeOptions> options = preflight.option(() -> options(preflight));
     List<String> modules = options.map(it -> RosterNode.dryRun(it, preflight)).orElse(List.of());
-    var report = CheckReport.of(options, modules, preflight);
+    var report = CheckReport.of(options, modules, preflight, this::describeStores);
     println(json ? Json.line(report) : report.text());
     return report.exitCode();
+  }
+
+  /** Present if the node lacks a store. Shows the choices where the user has put the options. */
+  private Optional<String> describeStores(Throwable refusal) {
+    return NoStoreException.findIn(refusal)
+        .map(
+            it ->
+                config.toString().isEmpty()
+                    ? it.describe("--store %s")
+                    : it.describe("roster.store: \"%s\"") + ". The flag is --store");
   }
 
   /** A module's exception may only wrap the cause, or have no message. */

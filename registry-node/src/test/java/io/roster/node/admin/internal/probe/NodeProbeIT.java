@@ -60,7 +60,8 @@ class NodeProbeIT {
   void a_page_of_earlier_dead_letters_is_omitted_and_hides_no_new_one() throws Exception {
     var patiently = await().atMost(Duration.ofMinutes(1));
     System.setProperty(NodeProbe.PROPERTY, "true");
-    try (var node = RosterNode.start(NodeOptions.loopback("a"), it -> it.worker(MAIL))) {
+    try (var node =
+        RosterNode.start(NodeOptions.loopback("a").withStore("memory"), it -> it.worker(MAIL))) {
       for (int i = 0; i < WORKERS_MAX; i++) {
         poison(node, "earlier" + i);
       }

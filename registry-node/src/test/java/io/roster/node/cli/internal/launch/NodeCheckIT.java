@@ -79,6 +79,13 @@ class NodeCheckIT {
     }
   }
 
+  public static final class Stored implements RosterModule {
+    @Override
+    public void install(ModuleContext context) {
+      context.worker(WorkerType.perId("idle", Idle.class, _ -> new Idle()));
+    }
+  }
+
   public static final class BadState implements RosterModule {
     @Override
     public void install(ModuleContext context) {
@@ -124,6 +131,7 @@ class NodeCheckIT {
           http {port = 0, tokens-file = "@/text"}| 1 | one JSON object on each line
           modules = "@/SameTypeTwice.jar"        | 1 | already registered on this node
           modules = "@/BadState.jar"             | 1 | its state cannot be stored
+          modules = "@/Stored.jar", store = ""   | 1 | expected a store for worker type idle
           modules = "@/Throwing.jar"             | 1 | failed to install: no rooms today
           modules = "@/TakenRoute.jar"           | 1 | a path that is not taken
           """)
@@ -257,12 +265,26 @@ class NodeCheckIT {
     }
   }
 
+  @Test
+  void the_choices_of_a_store_are_shown_where_the_options_are() throws IOException {
+    Path config = config("modules = \"@/Stored.jar\", store = \"\"");
+    String[] flags = {"node", "--name=a", "--port=0", "--module=" + folder.resolve("Stored.jar")};
+    var output = new StringWriter();
+
+    int code = Main.run(new PrintWriter(output), new PrintWriter(output), flags);
+
+    assertThat(code).isEqualTo(1);
+    assertThat(output.toString()).contains("--store memory", "--store jdbc:sqlite:roster.db");
+    assertThat(check(config).text()).contains("roster.store: \"memory\"");
+  }
+
   /** {@code @} stands for the folder. Each module gets a jar that only names its class. */
   private Path config(String options) throws IOException {
     for (Class<?> type :
         List.of(
             SameTypeTwice.class,
             BadState.class,
+            Stored.class,
             Throwing.class,
             TakenRoute.class,
             NeverStarted.class)) {
@@ -273,7 +295,9 @@ class NodeCheckIT {
     }
     return Files.writeString(
         folder.resolve("node.conf"),
-        "roster {\nname = a, port = 0\n" + options.replace("@", folder.toString()) + "\n}");
+        "roster {\nname = a, port = 0, store = memory\n"
+            + options.replace("@", folder.toString())
+            + "\n}");
   }
 
   private static NodeOptions options(Path config) {

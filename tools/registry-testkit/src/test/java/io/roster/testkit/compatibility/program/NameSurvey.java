@@ -55,12 +55,21 @@ public final class NameSurvey {
     this.seed = seed;
     var options = NodeOptions.loopback("a").port(0).seeds(seed).withPreset(Preset.LAN);
     node =
-        RosterNode.builder(options)
+        RosterNode.builder(inMemory(options))
             .module(new Ledgers())
             .module(tools)
             .withoutShutdownHook()
             .start();
     admin = new AdminPort("127.0.0.1:" + node.adminAddress().getPort());
+  }
+
+  /** Release 7 uses memory without being told, and does not know the value. */
+  private static NodeOptions inMemory(NodeOptions options) {
+    try {
+      return options.withStore("memory");
+    } catch (IllegalArgumentException _) {
+      return options;
+    }
   }
 
   public static void main(String[] args) {

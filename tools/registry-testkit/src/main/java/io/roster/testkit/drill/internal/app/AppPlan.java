@@ -29,7 +29,9 @@ public record AppPlan(
           .formatted(
               layout.size(),
               layout.hasQuorum() ? "with" : "without",
-              store.isEmpty() ? "" : " on " + StoreUrl.parse(store).location());
+              store.isEmpty()
+                  ? ""
+                  : " on " + StoreUrl.ofDatabase(store).map(StoreUrl::location).orElse(store));
     }
   }
 
