@@ -6,6 +6,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
@@ -41,6 +42,7 @@ public final class RosterAutoConfiguration {
         throw new RosterStartupException(
             "expected the dependency spring-cloud-commons for roster.cloud.enabled, got: none");
       }
+      CloudDefaults.addTo((ConfigurableEnvironment) environment);
       return new String[] {nodeOrClient(settings), "io.roster.spring.CloudBeans"};
     }
 

@@ -60,7 +60,7 @@ final class RosterServiceRegistry implements ServiceRegistry<Registration> {
     var settings = new RosterSettings(context.getEnvironment());
     timeToLive = settings.timeToLive();
     followsReadiness =
-        settings.parse(RosterSettings.CLOUD_READINESS, UserValues::isTrue).orElse(false);
+        settings.parse(RosterSettings.CLOUD_READINESS, UserValues::isTrue).orElse(true);
     springHasHook =
         settings.get("spring.main.register-shutdown-hook", Bindable.of(Boolean.class)).orElse(true);
   }

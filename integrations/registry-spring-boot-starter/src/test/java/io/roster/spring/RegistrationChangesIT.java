@@ -50,6 +50,7 @@ class RegistrationChangesIT {
 
   private RosterNode node;
   private String[] properties;
+  private ApplicationContextRunner defaults;
   private ApplicationContextRunner runner;
 
   /** {@link RegistrationChangesWithVotersIT} repeats these tests in the other modes. */
@@ -71,10 +72,12 @@ class RegistrationChangesIT {
           "roster.cloud.host=127.0.0.1",
           "roster.cloud.port=80"
         };
-    runner =
+    defaults =
         new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(RosterAutoConfiguration.class))
             .withPropertyValues(properties);
+    // Only a SpringApplication reports that it is ready.
+    runner = defaults.withPropertyValues("roster.cloud.follow-readiness=false");
   }
 
   @AfterAll
@@ -84,29 +87,47 @@ class RegistrationChangesIT {
 
   @Test
   void the_status_follows_readiness_unless_somebody_has_taken_the_instance_out() {
-    runner
-        .withPropertyValues("roster.cloud.follow-readiness=true")
-        .run(
-            context -> {
-              var shop = Instance.registered(context);
-              awaitStatus(shop, "STARTING");
-              AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
-              awaitStatus(shop, "UP");
-              AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
-              awaitStatus(shop, "OUT_OF_SERVICE");
-              shop.setStatus("UP");
-              awaitStatus(shop, "OUT_OF_SERVICE");
+    defaults.run(
+        context -> {
+          var shop = Instance.registered(context);
+          awaitStatus(shop, "STARTING");
+          AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
+          awaitStatus(shop, "UP");
+          AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
+          awaitStatus(shop, "OUT_OF_SERVICE");
+          shop.setStatus("UP");
+          awaitStatus(shop, "OUT_OF_SERVICE");
 
-              shop.setStatus("DOWN");
-              AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
-              awaitStatus(shop, "DOWN");
-              shop.setStatus("UP");
-              awaitStatus(shop, "UP");
-            });
+          shop.setStatus("DOWN");
+          AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
+          awaitStatus(shop, "DOWN");
+          shop.setStatus("UP");
+          awaitStatus(shop, "UP");
+        });
   }
 
   @Test
-  void by_default_the_status_ignores_readiness() {
+  void the_cache_and_the_health_indicator_are_off_unless_the_application_asks_for_them() {
+    String cache = "spring.cloud.loadbalancer.cache.enabled";
+    defaults.run(
+        context -> {
+          assertThat(context.getEnvironment().getProperty(cache)).isEqualTo("false");
+          assertThat(context).doesNotHaveBean("rosterHealthIndicator");
+        });
+    defaults
+        .withPropertyValues(cache + "=true", "management.health.roster.enabled=true")
+        .run(
+            context -> {
+              assertThat(context.getEnvironment().getProperty(cache)).isEqualTo("true");
+              assertThat(context).hasBean("rosterHealthIndicator");
+            });
+    defaults
+        .withPropertyValues("management.endpoint.health.group.readiness.include=ping, roster")
+        .run(context -> assertThat(context).hasBean("rosterHealthIndicator"));
+  }
+
+  @Test
+  void the_status_can_ignore_readiness() {
     runner.run(
         context -> {
           var shop = Instance.registered(context);
