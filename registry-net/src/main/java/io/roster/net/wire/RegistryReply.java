@@ -35,7 +35,7 @@ public sealed interface RegistryReply {
   /**
    * The fencing token stays the same while the lease owns the name or lock.
    *
-   * @param isLone whether only the host has this grant, although others may have the lease
+   * @param isLone whether only a minority has this grant, although others may have the lease
    */
   record Granted(long token, boolean isLone) implements RegistryReply {}
 

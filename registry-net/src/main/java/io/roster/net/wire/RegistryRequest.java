@@ -94,8 +94,8 @@ public sealed interface RegistryRequest {
   }
 
   /**
-   * Asks the receiver itself about lone grants. Replies {@code Done} if it and another node have
-   * them all, or else {@code Lacks} or {@code Pending}.
+   * Asks the receiver itself about lone grants. Replies {@code Done} if a majority has them all, or
+   * else {@code Lacks} or {@code Pending}.
    */
   record Audit(String lease, List<Held> names) implements OfLease {
     public static final int NAMES_MAX = 256;

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Rule AUDIT: the grants of a lease that a cut-off node has confirmed alone. If that node crashes,
- * only the holder knows of them. So it asks for them once in each time to live, until two nodes
- * have them.
+ * Rule AUDIT: the grants of a lease that a cut-off minority has confirmed. If its nodes crash, only
+ * the holder knows of them. So it asks for them once in each time to live, until a majority has
+ * them.
  *
  * <p>A heal may still bring a grant that is lacking once. A time to live later, the lease has
  * expired on the cut-off node, and a heal would end it too. Thread-safe.

@@ -205,6 +205,25 @@ class LeaseFailoverTest {
   }
 
   @Test
+  void a_holder_learns_of_a_grant_that_was_lost_with_a_minority_of_two_nodes() {
+    start(5, 0);
+    var entries = new ArrayList<>(List.of(0));
+    var holder = new SimHolder(cluster, new LeaseChecker(cluster), "split", entries);
+    simulation.runFor(Duration.ofSeconds(1));
+    var _ = cluster.split(List.of(0, 0, 1, 1, 1));
+    simulation.runFor(Duration.ofSeconds(4));
+    holder.acquire(NAME, 0);
+    simulation.runUntil("granted", SimHolder.TTL, () -> holder.names.containsKey(NAME));
+
+    cluster.crash(0);
+    cluster.crash(1);
+    entries.set(0, 2);
+    simulation.runFor(SimHolder.TTL.multipliedBy(3));
+
+    assertThat(holder.whyLost).contains("it lost " + NAME, "cut-off node");
+  }
+
+  @Test
   void a_holder_learns_of_a_grant_that_was_lost_with_a_cut_off_node() {
     start(0);
     var entries = new ArrayList<>(List.of(0));
@@ -285,7 +304,11 @@ class LeaseFailoverTest {
   }
 
   private void start(int voters) {
-    cluster = new QuorumSim(simulation, 3, _ -> voters);
+    start(3, voters);
+  }
+
+  private void start(int nodes, int voters) {
+    cluster = new QuorumSim(simulation, nodes, _ -> voters);
     cluster.isStoreShared = true;
     simulation.runFor(Duration.ofSeconds(11));
   }

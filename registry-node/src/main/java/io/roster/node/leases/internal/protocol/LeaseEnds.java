@@ -95,6 +95,13 @@ final class LeaseEnds {
     return losses;
   }
 
+  /** The nodes that have gone away since {@link #losses} was {@code lossesBefore}. */
+  long awaySince(long lossesBefore) {
+    return lastAway <= lossesBefore
+        ? 0
+        : away.view().values().stream().filter(it -> it > lossesBefore).count();
+  }
+
   /** {@code lossesBefore} is what {@link #losses} was when this node learned of the lease. */
   void add(End end, List<Pid> retired, long lossesBefore) {
     if (missedKeys.get(end.key()) != null) {

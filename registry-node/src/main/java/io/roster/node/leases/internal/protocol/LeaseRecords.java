@@ -92,11 +92,9 @@ final class LeaseRecords {
     ends.linkLost(peer.name());
   }
 
-  /**
-   * Whether this node confirms changes alone, although a node that it has lost may have the lease.
-   */
+  /** Whether this node confirms changes without a majority of the nodes that may have the lease. */
   boolean isLone(LeaseRecord record) {
-    return peers.channels().isEmpty() && record.lossesBefore < ends.losses();
+    return ends.awaySince(record.lossesBefore) > peers.channels().size();
   }
 
   void merged(NodeId peer) {
