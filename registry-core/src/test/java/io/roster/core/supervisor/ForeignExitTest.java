@@ -73,6 +73,17 @@ class ForeignExitTest extends SupervisorCase {
     assertThat(node.system().send(first, "late")).isNotEqualTo(SendResult.delivered());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"TRAPPED", "MONITOR"})
+  void a_process_without_a_supervisor_forwards_nothing_after_the_move_of_another(Path path) {
+    Pid plain = node.system().spawn(obedient());
+
+    var end = endAfter(new ExitReason.Moved(node.forever()), path, plain);
+
+    assertThat(end).containsInstanceOf(ExitReason.Shutdown.class);
+    assertThat(node.system().send(plain, "late")).isNotEqualTo(SendResult.delivered());
+  }
+
   @Test
   void a_child_moves_itself_unless_it_has_lately_seen_the_same_move() {
     start(true).startChild(child("c"));

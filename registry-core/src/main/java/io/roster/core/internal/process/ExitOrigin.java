@@ -49,13 +49,12 @@ public final class ExitOrigin {
   }
 
   /**
-   * A supervised child or a worker that stops with the move of another process has not moved. With
-   * that reason, its messages and monitors would go to the other's successor.
+   * A process that stops with the move of another process has not moved. With that reason, its
+   * messages and monitors would go to the other's successor.
    */
   static ExitReason corrected(ProcessCell cell, ExitReason reason) {
     return reason instanceof ExitReason.Moved
             && cell.withRelations(it -> it.hasOrigin() && it.origin().moves.contains(reason))
-            && (supervisorOf(cell).isPresent() || cell.system().isWorker(cell.pid()))
         ? ANOTHER_MOVED
         : reason;
   }
