@@ -145,7 +145,8 @@ class OwnProcessesIT {
   void the_log_and_every_nodes_page_and_doctor_name_a_child_that_stays_down() {
     String warning = "room/lost.*standingBy\\(\\)";
     try (var log = new LogLines("io.roster.reports")) {
-      b.system().exit(open("room/lost", Room::new), new ExitReason.QuorumLost("names"));
+      Pid room = open("room/lost", Room::new);
+      b.system().exit(room, new ExitReason.NameConflict(new ProcessName("room/lost"), room));
 
       await()
           .atMost(TIMEOUT)

@@ -91,8 +91,8 @@ public record ChildSpec(
 
   /**
    * Makes a named child wait while another process has its name, at its start or after a name
-   * conflict, and while its node has no quorum. Without this, a child that has lost its name stays
-   * down. Waiting does not count towards the restart limit.
+   * conflict, and while its node has no quorum. Without this, a child whose name another process
+   * has taken stays down. Waiting does not count towards the restart limit.
    *
    * <p>A {@code DynamicSupervisor} keeps one such child for each name: {@code startChild} returns
    * {@code AlreadyStarted} while it runs, and {@code StandingBy} while it waits. {@code

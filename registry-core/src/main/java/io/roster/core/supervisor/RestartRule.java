@@ -14,6 +14,8 @@ final class RestartRule {
     RESTART,
     /** Waits for the name that it lost. Does not count as a restart. */
     STANDS_BY,
+    /** Is restarted when its node has the quorum again. Does not count as a restart. */
+    AWAITS_QUORUM,
     /** Keeps its specification. */
     STAYS_DOWN,
     /** Its specification is removed. */
@@ -26,7 +28,7 @@ final class RestartRule {
       SupervisorConfig config, ChildPolicy policy, ExitReason reason, boolean significantLeft) {
     Verdict verdict = verdict(policy, reason);
     return switch (verdict) {
-      case RESTART, STANDS_BY -> new Decision(verdict, false);
+      case RESTART, STANDS_BY, AWAITS_QUORUM -> new Decision(verdict, false);
       case STAYS_DOWN, FORGOTTEN ->
           new Decision(
               config.forgets(policy) ? Verdict.FORGOTTEN : verdict,
@@ -46,7 +48,10 @@ final class RestartRule {
     if (!reason.isRelinquished()) {
       return Verdict.RESTART;
     }
-    return policy.standsBy() && hasLostName(reason) ? Verdict.STANDS_BY : Verdict.STAYS_DOWN;
+    if (policy.standsBy() && hasLostName(reason)) {
+      return Verdict.STANDS_BY;
+    }
+    return reason instanceof ExitReason.QuorumLost ? Verdict.AWAITS_QUORUM : Verdict.STAYS_DOWN;
   }
 
   /** Whether the child stays down only because it does not stand by. */

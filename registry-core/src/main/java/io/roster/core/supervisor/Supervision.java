@@ -29,8 +29,8 @@ import java.util.function.Supplier;
  *
  * <p>Independent children start and stop asynchronously, so a slow child delays only its own
  * requests. Groups restart synchronously, as in OTP. Unlike OTP, failed restarts back off, and a
- * child that the cluster has stopped, or whose global name is taken, stays down without counting as
- * a restart.
+ * child whose node leaves, or whose global name is taken, stays down without counting as a restart.
+ * One that has lost the quorum waits for its return.
  */
 record Supervision(
     SupervisorConfig config, ProcessContext self, Children children, Stopper stopper, int kind) {
@@ -143,7 +143,11 @@ record Supervision(
   }
 
   void takeoverEnded() {
-    children.takeovers.end(this::checkName);
+    children.takeovers.end(
+        child -> {
+          var unused =
+              child.is(ChildInfo.Status.STANDING_BY) ? checkName(child) : checkQuorum(child);
+        });
   }
 
   private Optional<ExitReason> start(Child child) {
@@ -456,6 +460,12 @@ record Supervision(
         standBy(child, winner(reason));
         yield endOf(decision);
       }
+      case AWAITS_QUORUM -> {
+        child.restarting();
+        children.restarts(child);
+        awaitQuorum(child);
+        yield Optional.empty();
+      }
       case STAYS_DOWN -> endOf(decision);
       case FORGOTTEN -> {
         children.remove(child);
@@ -559,11 +569,24 @@ record Supervision(
 
   /** The next attempt does not count, or each split would end the supervisor. */
   private Optional<ExitReason> checkQuorum(Child child) {
-    if (NodeCondition.of(self.system()).obstacle().isEmpty()) {
-      return restart(child, false, Optional.empty());
+    if (!NodeCondition.of(self.system()).grantsLocks()) {
+      awaitQuorum(child);
+    } else if (!config.dynamic()) {
+      return restart(config.independent() ? child : firstToRestart(child), false, Optional.empty());
+    } else if (children.takeovers.beginOrQueue(child)) {
+      child.restarted();
+      children.restarts(child);
+      startAsync(child, true, () -> self.send(self.pid(), new Op.TakeoverEnded()));
     }
-    awaitQuorum(child);
     return Optional.empty();
+  }
+
+  /** Several children of a group can wait, and the later ones may need the earlier. */
+  private Child firstToRestart(Child child) {
+    return children.inOrder().stream()
+        .filter(each -> each.is(ChildInfo.Status.RESTARTING))
+        .findFirst()
+        .orElse(child);
   }
 
   private void awaitQuorum(Child child) {

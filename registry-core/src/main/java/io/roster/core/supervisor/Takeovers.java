@@ -5,7 +5,7 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * Limits the dynamic standby children that start at once. After a heal, thousands of registrations
+ * Limits the waiting dynamic children that start at once. After a heal, thousands of registrations
  * could otherwise time out together, at each try. Confined to the supervisor.
  */
 final class Takeovers {
@@ -30,7 +30,7 @@ final class Takeovers {
     running--;
     while (running < RUNNING_MAX && !queued.isEmpty()) {
       Child next = queued.removeFirst();
-      if (next.is(ChildInfo.Status.STANDING_BY)) {
+      if (next.is(ChildInfo.Status.STANDING_BY) || next.is(ChildInfo.Status.RESTARTING)) {
         retry.accept(next);
       }
     }

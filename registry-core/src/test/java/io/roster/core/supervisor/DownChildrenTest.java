@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class DownChildrenTest {
 
-  private static final ExitReason LOST = new ExitReason.QuorumLost("names");
+  private static final ExitReason LOST =
+      new ExitReason.NameConflict(
+          new ProcessName("lost"), new Pid(new NodeId(new NodeName("b"), 1), 1));
 
   private final AtomicLong nanos = new AtomicLong();
   private final ProcessSystem system =

@@ -26,6 +26,7 @@ class RestartRuleTest {
     EXPECTED,
     ABNORMAL,
     GIVEN_AWAY,
+    QUORUM_LOST,
     NAME_LOST
   }
 
@@ -39,7 +40,8 @@ class RestartRuleTest {
           ExitReason.StateUnreachable _ ->
           Kind.ABNORMAL;
       case ExitReason.Moved _, ExitReason.NodeLeaving _ -> Kind.GIVEN_AWAY;
-      case ExitReason.QuorumLost _, ExitReason.NameConflict _ -> Kind.NAME_LOST;
+      case ExitReason.NameConflict _ -> Kind.NAME_LOST;
+      case ExitReason.QuorumLost _ -> Kind.QUORUM_LOST;
     };
   }
 
@@ -91,26 +93,32 @@ class RestartRuleTest {
     "PERMANENT, false, ABNORMAL, RESTART, RESTART",
     "PERMANENT, false, GIVEN_AWAY, STAYS_DOWN, FORGOTTEN",
     "PERMANENT, false, NAME_LOST, STAYS_DOWN, FORGOTTEN",
+    "PERMANENT, false, QUORUM_LOST, AWAITS_QUORUM, AWAITS_QUORUM",
     "PERMANENT, true, EXPECTED, RESTART, RESTART",
     "PERMANENT, true, ABNORMAL, RESTART, RESTART",
     "PERMANENT, true, GIVEN_AWAY, STAYS_DOWN, FORGOTTEN",
     "PERMANENT, true, NAME_LOST, STANDS_BY, STANDS_BY",
+    "PERMANENT, true, QUORUM_LOST, STANDS_BY, STANDS_BY",
     "TRANSIENT, false, EXPECTED, STAYS_DOWN, FORGOTTEN",
     "TRANSIENT, false, ABNORMAL, RESTART, RESTART",
     "TRANSIENT, false, GIVEN_AWAY, STAYS_DOWN, FORGOTTEN",
     "TRANSIENT, false, NAME_LOST, STAYS_DOWN, FORGOTTEN",
+    "TRANSIENT, false, QUORUM_LOST, AWAITS_QUORUM, AWAITS_QUORUM",
     "TRANSIENT, true, EXPECTED, STAYS_DOWN, FORGOTTEN",
     "TRANSIENT, true, ABNORMAL, RESTART, RESTART",
     "TRANSIENT, true, GIVEN_AWAY, STAYS_DOWN, FORGOTTEN",
     "TRANSIENT, true, NAME_LOST, STANDS_BY, STANDS_BY",
+    "TRANSIENT, true, QUORUM_LOST, STANDS_BY, STANDS_BY",
     "TEMPORARY, false, EXPECTED, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, false, ABNORMAL, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, false, GIVEN_AWAY, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, false, NAME_LOST, FORGOTTEN, FORGOTTEN",
+    "TEMPORARY, false, QUORUM_LOST, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, true, EXPECTED, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, true, ABNORMAL, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, true, GIVEN_AWAY, FORGOTTEN, FORGOTTEN",
     "TEMPORARY, true, NAME_LOST, FORGOTTEN, FORGOTTEN",
+    "TEMPORARY, true, QUORUM_LOST, FORGOTTEN, FORGOTTEN",
   })
   void the_verdict_follows_the_table(
       Restart restart, boolean standsBy, Kind kind, Verdict inTree, Verdict dynamic) {
@@ -147,7 +155,9 @@ class RestartRuleTest {
           for (ChildPolicy policy : policies(restart, false)) {
             boolean goneForGood =
                 restart == Restart.TEMPORARY
-                    || (restart == Restart.TRANSIENT && kind(reason) != Kind.ABNORMAL);
+                    || (restart == Restart.TRANSIENT
+                        && kind(reason) != Kind.ABNORMAL
+                        && kind(reason) != Kind.QUORUM_LOST);
             Decision decision = RestartRule.decision(config, policy, reason, left);
 
             assertThat(decision.endsSupervisor())

@@ -97,9 +97,63 @@ class ClusterSupervisionTest {
       c.system().exit(early, new ExitReason.QuorumLost("default"));
       cluster.split("c");
 
-      awaitStatus(minority, DOWN);
+      awaitStatus(minority, ChildInfo.Status.RESTARTING);
       awaitStatus(majority, RUNNING);
       assertThat(starts).containsExactly("majority", "minority", "majority");
+    }
+  }
+
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
+  void a_child_returns_with_the_quorum_unless_its_name_is_taken(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      RosterNode c = cluster.node("c");
+      var free = supervise(c, child("free").named(c.names().via("free")));
+      var taken = supervise(c, child("taken").named(c.names().via("taken")));
+      Pid rival = a.system().spawn(ProcessContext::receive);
+
+      for (int i = 0; i < 2; i++) {
+        cluster.split("c");
+        cluster.advance(Duration.ofSeconds(10));
+        a.names().register("taken", rival);
+        cluster.heal();
+        cluster.advance(Duration.ofSeconds(3));
+
+        awaitStatus(free, RUNNING);
+        awaitStatus(taken, DOWN);
+      }
+
+      assertThat(starts)
+          .as("with one attempt for the taken name")
+          .containsExactlyInAnyOrder("free", "taken", "free", "taken", "free");
+      assertThat(c.names().whereis("taken")).contains(rival);
+    }
+  }
+
+  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
+  void many_children_and_a_group_return_with_the_quorum_and_do_not_count(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode c = cluster.node("c");
+      var sessions = c.system().start(DynamicSupervisor.create());
+      for (int i = 0; i < 300; i++) {
+        sessions.startChild(child("session").named(c.names().via("session/" + i))).orElseThrow();
+      }
+      ChildSpec[] members =
+          IntStream.range(0, 5)
+              .mapToObj(i -> child("m" + i).named(c.names().via("member/" + i)))
+              .toArray(ChildSpec[]::new);
+      var _ = c.system().start(Supervisor.restForOne(members));
+      cluster.split("c");
+      cluster.advance(Duration.ofSeconds(10));
+      starts.clear();
+
+      cluster.heal();
+      cluster.advance(Duration.ofSeconds(3));
+
+      await().atMost(TIMEOUT).until(() -> c.names().count("") == 305 && starts.size() >= 305);
+      assertThat(starts)
+          .filteredOn(it -> it.startsWith("m"))
+          .containsExactly("m0", "m1", "m2", "m3", "m4");
     }
   }
 

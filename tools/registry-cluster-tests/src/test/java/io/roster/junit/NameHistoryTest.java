@@ -191,17 +191,15 @@ class NameHistoryTest {
   }
 
   @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
-  void a_lost_quorum_has_its_remedy_and_logs_only_the_first_names(Mode mode) {
+  void a_lost_quorum_logs_only_the_first_names(Mode mode) {
     try (var cluster = mode.start(3);
         var log = new NodeLog()) {
-      supervise(cluster.node("a"), "one");
       for (int i = 0; i < 30; i++) {
         var _ = own(cluster.node("a"), "many/" + i);
       }
       cluster.split("a");
       cluster.heal();
 
-      expect(cluster.nodes(), "one", "a QuorumLost: .*standingBy.*");
       expect(cluster.nodes(), "many/1", "a QuorumLost: its node lost the quorum");
       await().atMost(TIMEOUT).until(() -> !log.linesWith("more than 20 were lost").isEmpty());
       assertThat(log.linesWith("lost it with the quorum"))

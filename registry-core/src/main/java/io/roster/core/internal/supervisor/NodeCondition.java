@@ -11,12 +11,16 @@ public final class NodeCondition {
   /** Why a node without the quorum refuses a name. */
   public static final String NO_QUORUM = "this node does not hold the quorum";
 
+  /** Begins the reason why a node without voters refuses a lock. */
+  public static final String NO_MAJORITY = "this node has no majority";
+
   /** Precedes the cause if the node holds the quorum, but its voters cannot grant a name now. */
   public static final String UNDECIDED = "no decision of the quorum: ";
 
   private final ProcessSystem system;
   private volatile boolean isLeaving;
   private volatile BooleanSupplier hasQuorum = () -> true;
+  private volatile BooleanSupplier hasMajority = () -> true;
 
   private NodeCondition(ProcessSystem system) {
     this.system = system;
@@ -34,6 +38,16 @@ public final class NodeCondition {
     hasQuorum = isHeld;
   }
 
+  /** Without voters, only locks need a majority. */
+  public void requireMajority(BooleanSupplier isHeld) {
+    hasMajority = isHeld;
+  }
+
+  /** Whether a child that needs a name or a lock can start now. */
+  public boolean grantsLocks() {
+    return obstacle().isEmpty() && hasMajority.getAsBoolean();
+  }
+
   /**
    * Whether a start has failed for lack of this node's quorum, or of its voters' decision. It reads
    * the text, because that is all that an exception or a supervisor passes on of a refusal.
@@ -45,7 +59,9 @@ public final class NodeCondition {
           case ExitReason.Shutdown(String detail) -> detail;
           default -> "";
         };
-    return text.contains(UNDECIDED) || (!hasQuorum.getAsBoolean() && text.contains(NO_QUORUM));
+    return text.contains(UNDECIDED)
+        || (!hasQuorum.getAsBoolean() && text.contains(NO_QUORUM))
+        || text.contains(NO_MAJORITY);
   }
 
   /** The reason for which this node ends its own processes now, if any. */
