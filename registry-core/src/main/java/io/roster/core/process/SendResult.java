@@ -6,7 +6,11 @@ import io.roster.core.identity.NodeName;
 /** The result of a send, as far as this node knows. Delivery is at most once. */
 public sealed interface SendResult {
 
-  /** The message is in a local mailbox, or queued on an established connection. */
+  /**
+   * The message is queued, in a local mailbox or for a connected node. It may never be handled: the
+   * receiver can exit, the connection can break, or the other node can refuse it. Only the reply to
+   * a call proves that it has arrived.
+   */
   record Delivered() implements SendResult {}
 
   /** The pid is dead, the alias is revoked or the name is unknown. */

@@ -6,6 +6,8 @@ import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Calls listeners in order, on a thread that exits when it is idle. It drops nothing, so only its
- * owner or the heap limits it. Thread-safe.
+ * Calls listeners in order, on a thread that exits when it is idle. It drops nothing: its owner
+ * merges or drops events while it {@link #isFull}. Thread-safe.
  */
 public final class ListenerQueue implements Executor {
 
   private static final Logger LOG = Loggers.of(ListenerQueue.class);
+
+  /** The calls that wait in a full queue. */
+  public static final int CALLS_MAX = 100_000;
 
   /** A backlog is reported at this size, and whenever it has doubled. */
   private static final int LARGE_BACKLOG = 10_000;
@@ -44,6 +49,10 @@ public final class ListenerQueue implements Executor {
   private long reportAt = LARGE_BACKLOG;
   private @Nullable Thread thread;
   private boolean isClosed;
+  private boolean hasOverflowed;
+
+  /** The calls of {@link #executeOrMerge} that have found the queue full, by their keys. */
+  private Map<Object, Runnable> latest = Map.of();
 
   /**
    * Creates a queue without a thread.
@@ -122,6 +131,45 @@ public final class ListenerQueue implements Executor {
     notifyAll();
   }
 
+  /** Whether the caller must merge its events. The first time in a backlog is logged. */
+  public synchronized boolean isFull() {
+    if (calls.size() >= CALLS_MAX && !hasOverflowed) {
+      hasOverflowed = true;
+      LOG.warn(
+          "{}{} events wait for a slow {}. Further events are merged, so it skips states",
+          logPrefix,
+          calls.size(),
+          description);
+    }
+    return calls.size() >= CALLS_MAX;
+  }
+
+  /** Like {@link #execute}, but a full queue keeps only the latest further call of each key. */
+  public synchronized void executeOrMerge(Object key, Runnable call) {
+    if (latest.isEmpty()) {
+      if (!isFull()) {
+        execute(call);
+        return;
+      }
+      latest = new LinkedHashMap<>();
+      add(() -> takeLatest().forEach(this::runNow));
+    }
+    latest.remove(key); // moves it to the end
+    latest.put(key, call);
+  }
+
+  private synchronized Collection<Runnable> takeLatest() {
+    Collection<Runnable> taken = latest.values();
+    latest = Map.of();
+    return taken;
+  }
+
+  /** Lets one call of this queue run several, so that one failure does not end the others. */
+  public void runNow(Runnable call) {
+    runner.accept(call);
+    var unused = Thread.interrupted(); // must not reach the next call
+  }
+
   public synchronized int size() {
     return calls.size();
   }
@@ -154,8 +202,7 @@ public final class ListenerQueue implements Executor {
 
   private void drain() {
     for (Runnable call = poll(); call != null; call = poll()) {
-      runner.accept(call);
-      var unused = Thread.interrupted(); // must not reach the next call
+      runNow(call);
     }
   }
 
@@ -171,6 +218,7 @@ public final class ListenerQueue implements Executor {
     if (call == null) {
       thread = null;
       reportAt = LARGE_BACKLOG;
+      hasOverflowed = false;
       calls = new ArrayDeque<>(0); // frees the space of a backlog
     }
     return call;

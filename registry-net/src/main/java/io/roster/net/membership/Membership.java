@@ -30,10 +30,11 @@ public interface Membership {
    * Passes {@code listener} an {@link MemberEvent.Up} for each member that is up, including this
    * node, and then every change in order.
    *
-   * <p>Each listener has its own thread and an unbounded queue. There is no order between
-   * listeners. {@link #members} is at least as recent as the event, and may be more recent. Names,
-   * links and workers may react to a change before or after the listener. Closing the node drops
-   * queued events and interrupts the listener.
+   * <p>Each listener has its own thread. While 100,000 events wait for it, only the latest further
+   * event of each kind is kept for each member. There is no order between listeners. {@link
+   * #members} is at least as recent as the event, and may be more recent. Names, links and workers
+   * may react to a change before or after the listener. Closing the node drops queued events and
+   * interrupts the listener.
    */
   void subscribe(Listener listener);
 

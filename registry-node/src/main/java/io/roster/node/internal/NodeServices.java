@@ -4,6 +4,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Timers;
@@ -37,6 +38,7 @@ import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.engine.NamesContext;
 import io.roster.node.names.internal.engine.TableEngine;
 import io.roster.node.names.internal.table.Replica;
+import io.roster.node.quorum.internal.Majority;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.raftregistry.internal.handover.Handover;
 import io.roster.node.toolbox.Toolbox;
@@ -72,6 +74,7 @@ public record NodeServices(
     }
     MessageTypes types = modules.messageTypes();
     var quorum = Tenure.create(system, options.quorumVoters());
+    NodeCondition.of(system).requireMajority(() -> Majority.of(system).isHeld());
     var budget = ByteBudget.of(system);
     RemoteSignals.connect(system, budget, transport, types);
 
@@ -131,6 +134,7 @@ public record NodeServices(
             hasSeeds,
             options.limits().processesMax());
     NodeFleet fleet = stops.push("workers", NodeFleet.start(fleetPorts, ports.storage(), settings));
+    replica.workers.reserve(fleet.refs()::isWorker);
     // First, because a worker may start a job at once.
     modules.jobTypes().forEach(fleet::register);
     modules.workerTypes().forEach(fleet::register);

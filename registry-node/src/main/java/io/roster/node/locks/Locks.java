@@ -263,7 +263,7 @@ public final class Locks {
       var metadata = metadataOf(wanted);
       result =
           switch (names
-              .registerAsync(wanted.name(), holder.pid(), metadata)
+              .lockAsync(wanted.name(), holder.pid(), metadata)
               .get(nanos, TimeUnit.NANOSECONDS)) {
             case Registration.Registered _ -> granted(wanted, holder, onRelease);
             case Registration.AlreadyRegistered _ -> new LockResult.Busy<>();

@@ -7,9 +7,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.named.NameCalls;
-import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;
@@ -43,12 +41,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
 
 /**
  * Cluster-wide process names. Thread-safe.
@@ -61,22 +57,20 @@ import org.slf4j.Logger;
  * for their results. A call waits for the earlier ones for at most {@link
  * NamesOptions#registerTimeout}, before its own timeout begins.
  *
+ * <p>Names that begin with {@code $} and the names of workers are reserved, and so is the metadata
+ * key {@code fence}. A registration that would take one returns {@code Refused}.
+ *
  * <p>After a split heals, all nodes agree on one owner. The loser gets a {@code NameConflict} exit
- * signal, which it can trap, and is killed after a grace period. A loser that registered with a
- * fence gets no signal.
+ * signal, which it can trap, and is killed after a grace period.
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html">global</a>
  */
 public final class GlobalNames implements NameRegistry, AutoCloseable {
 
-  private static final Logger LOG = Loggers.of(GlobalNames.class);
-
   /** Further registrations behind an earlier call are refused. */
   private static final int WAITING_CALLS_MAX = 200_000;
 
   private final NamesPart part;
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
-  private final LogLimit lockWarnings = LogLimit.everySeconds(10);
   private final StartGate gate;
   private final CallOrder order;
   private final NameCalls calls;
@@ -115,20 +109,19 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   @Override
   public Registration register(ProcessName name, Pid pid) {
-    return register(name, pid, Map.of());
+    return inTurn(name, () -> await(name, submit(name, pid, Map.of(), new Mode.Unique())));
   }
 
   /**
    * Registers {@code name} for a process of any node, waiting at most {@link
    * NamesOptions#registerTimeout}. On return, lookups on this node and on the process's node see
-   * the name. Registering it again for the same process has no effect, even with other metadata:
-   * see {@link #updateMetadata}. While the modules of this node start, it first waits up to 30 s
-   * for the node to join.
+   * the name. If the process already has the name, this {@linkplain #updateMetadata replaces} the
+   * metadata. While the modules of this node start, it first waits up to 30 s for the node to join.
    *
    * @param metadata readable on every node through {@link #claim}
    * @return {@code Registered}; {@code AlreadyRegistered} with the current owner; {@code NotAlive};
-   *     {@code Refused} if it certainly failed; {@code Unknown} if it may have succeeded or, for a
-   *     remote process, may still succeed
+   *     {@code Refused} if it certainly failed, as for a reserved name; {@code Unknown} if it may
+   *     have succeeded or, for a remote process, may still succeed
    * @throws IllegalArgumentException if the metadata is too long
    */
   public Registration register(ProcessName name, Pid pid, Map<String, String> metadata) {
@@ -143,15 +136,18 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Registers without waiting. Dependent stages may run on the names thread and must not block. */
   public CompletableFuture<Registration> registerAsync(
       ProcessName name, Pid pid, Map<String, String> metadata) {
-    if (!metadata.isEmpty()
-        && hasOtherMetadata(name, pid, metadata)
-        && !hasWarned.getAndSet(true)) {
-      LOG.warn(
-          "name {}: register ignores new metadata for a name that the process already has."
-              + " Call updateMetadata instead. This is logged once",
-          name);
-    }
-    return submit(name, pid, metadata, new Mode.Unique());
+    return submitWithMetadata(name, pid, metadata, new Mode.Unique());
+  }
+
+  /**
+   * Registers the reserved name of a lock.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public CompletableFuture<Registration> lockAsync(
+      ProcessName name, Pid holder, Map<String, String> metadata) {
+    var checked = checked(name, holder, metadata);
+    return inOrder(name, () -> part.requests.register(name, holder, checked, new Mode.Unique()));
   }
 
   private boolean hasOtherMetadata(ProcessName name, Pid pid, Map<String, String> metadata) {
@@ -172,9 +168,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * @throws IllegalArgumentException if the metadata is too long
    */
   public Registration updateMetadata(ProcessName name, Pid pid, Map<String, String> metadata) {
-    return part.isLeased(name, pid)
-        ? new Registration.Refused(name, "only the holder of its lease can change it")
-        : inTurn(name, () -> await(name, submit(name, pid, metadata, new Mode.Update())));
+    return inTurn(name, () -> await(name, submit(name, pid, metadata, new Mode.Update())));
   }
 
   /** Same as {@link #updateMetadata(ProcessName, Pid, Map)}. */
@@ -185,7 +179,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Registers many names concurrently. */
   public Map<ProcessName, Registration> registerAll(Map<ProcessName, Pid> claims) {
     var futures = new LinkedHashMap<ProcessName, CompletableFuture<Registration>>();
-    claims.forEach((name, pid) -> futures.put(name, registerAsync(name, pid, Map.of())));
+    claims.forEach(
+        (name, pid) -> futures.put(name, submit(name, pid, Map.of(), new Mode.Unique())));
     var outcomes = new LinkedHashMap<ProcessName, Registration>();
     futures.forEach((name, future) -> outcomes.put(name, await(name, future)));
     return outcomes;
@@ -229,15 +224,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * #updateMetadata updates} the metadata.
    */
   public Registration reRegister(ProcessName name, Pid pid, Map<String, String> metadata) {
-    return inTurn(name, () -> replace(name, pid, metadata));
-  }
-
-  private Registration replace(ProcessName name, Pid pid, Map<String, String> metadata) {
-    boolean isUpdate = hasOtherMetadata(name, pid, metadata);
-    Registration outcome = await(name, submit(name, pid, metadata, new Mode.Replace()));
-    return isUpdate && outcome instanceof Registration.Registered
-        ? updateMetadata(name, pid, metadata)
-        : outcome;
+    return inTurn(
+        name, () -> await(name, submitWithMetadata(name, pid, metadata, new Mode.Replace())));
   }
 
   /** Same as {@link #reRegister(ProcessName, Pid, Map)}. */
@@ -283,6 +271,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * both nodes see the change.
    *
    * @return false if {@code pid} did not hold the name or its node did not reply in time
+   * @throws IllegalArgumentException if the name begins with {@code $}
    */
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
@@ -345,9 +334,15 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     var check =
         new TokenWatch(() -> token(name, owner), Objects.requireNonNull(listener, "listener"));
     var queued = new QueuedListener(listeners, _ -> check.run());
-    NameEvent.Subscription events = part.watches.add(watched, (Watches.OfTokens) queued::on);
+    Watches.OfTokens onChange =
+        event -> {
+          if (check.request()) {
+            queued.on(event);
+          }
+        };
+    NameEvent.Subscription events = part.watches.add(watched, onChange);
     // Only after subscribing, so that no change falls between the first read and the events.
-    queued.on(new NameEvent.Registered(watched, owner));
+    onChange.on(new NameEvent.Registered(watched, owner));
     return queued.closing(events);
   }
 
@@ -399,9 +394,13 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return ServerRef.of(part.system, via(name));
   }
 
-  /** This global name, in the form that {@code ChildSpec.named} and monitors take. */
+  /**
+   * This global name, in the form that {@code ChildSpec.named} and monitors take.
+   *
+   * @throws IllegalArgumentException if the name begins with {@code $}
+   */
   public Via via(String name) {
-    return new Via(this, new ProcessName(name));
+    return new Via(this, ReservedNames.checked(new ProcessName(name)));
   }
 
   /** Sends {@code message} to the owner of {@code name}. Does not block. */
@@ -509,15 +508,35 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   private CompletableFuture<Registration> submit(
       ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
-    // Invalid arguments must fail on the caller's thread, also if the gate holds the request.
+    var checked = checked(name, pid, metadata);
+    return inOrder(name, () -> part.requests.registerForUser(name, pid, checked, mode));
+  }
+
+  /** The engines leave the claim of the present owner as it is, so an update follows. */
+  private CompletableFuture<Registration> submitWithMetadata(
+      ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    var checked = checked(name, pid, metadata);
+    Function<Registration, CompletableFuture<Registration>> update =
+        outcome ->
+            outcome instanceof Registration.Registered && hasOtherMetadata(name, pid, checked)
+                ? part.requests.registerForUser(name, pid, checked, new Mode.Update())
+                : completedFuture(outcome);
+    return inOrder(
+        name, () -> part.requests.registerForUser(name, pid, checked, mode).thenCompose(update));
+  }
+
+  /** Invalid arguments must fail on the caller's thread, also if the gate holds the request. */
+  private static Map<String, String> checked(
+      ProcessName name, Pid pid, Map<String, String> metadata) {
     Objects.requireNonNull(pid, "pid");
     var checked = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
     MetadataLimit.checkKeys(metadata);
-    if (mode instanceof Mode.Replace || mode instanceof Mode.Transfer) {
-      warnIfLock(name);
-    }
-    Supplier<CompletableFuture<Registration>> call =
-        () -> gate.submit(() -> part.requests.register(name, pid, checked, mode));
+    return checked;
+  }
+
+  private CompletableFuture<Registration> inOrder(
+      ProcessName name, Supplier<CompletableFuture<Registration>> request) {
+    Supplier<CompletableFuture<Registration>> call = () -> gate.submit(request);
     if (!order.isBusy(name)) {
       return order.submit(name, call);
     }
@@ -530,20 +549,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   }
 
   private Supplier<CompletableFuture<Boolean>> release(ProcessName name, Pid pid) {
-    Objects.requireNonNull(name, "name");
+    ReservedNames.checked(Objects.requireNonNull(name, "name"));
     Objects.requireNonNull(pid, "pid");
-    warnIfLock(name);
     return () -> gate.follow(() -> part.requests.unregister(name, pid));
-  }
-
-  /** The call is not refused, because a program that fences its writes may break locks that way. */
-  private void warnIfLock(ProcessName name) {
-    if (Claim.isLock(name) && lockWarnings.allows()) {
-      LOG.warn(
-          "name {} is reserved for a lock. If this call takes it from the lock's holder, the holder"
-              + " may not notice, and only its fencing token protects your data",
-          name);
-    }
   }
 
   /** Makes a blocking call after the caller's earlier ones, so that it has its whole timeout. */

@@ -17,6 +17,7 @@ public sealed interface NameEvent {
   /**
    * Gets every event in order, shortly after the change. It may block and register names. The name
    * listeners of a node run one at a time on a virtual thread, so a slow one delays the others.
+   * While 100,000 events wait, further events of one name are merged into their net change.
    */
   @FunctionalInterface
   interface Listener {

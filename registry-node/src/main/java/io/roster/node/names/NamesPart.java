@@ -117,10 +117,6 @@ final class NamesPart {
     search.close();
   }
 
-  boolean isLeased(ProcessName name, Pid pid) {
-    return context.table.reservation(name).filter(it -> it.owner().equals(pid)).isPresent();
-  }
-
   /** The owner, unless a link to it would fail at once. */
   Optional<Pid> reachableOwner(ProcessName name) {
     return replica
@@ -212,7 +208,8 @@ final class NamesPart {
         history.code.changed(before, now);
         boolean hasOwner = events.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && hasOwner) {
-          watches.changedClaim(before.get(), now.orElseThrow(), it -> isLeased(name, it.owner()));
+          watches.changedClaim(
+              before.get(), now.orElseThrow(), it -> requests.isLeased(name, it.owner()));
         }
       }
       case NamesEffect.KeepExit() -> history.keepExit();

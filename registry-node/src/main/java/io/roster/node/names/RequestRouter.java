@@ -85,6 +85,32 @@ final class RequestRouter {
     removals.abandonAll();
   }
 
+  /** Like {@link #register}, but refuses what would take a lock, or change a lease. */
+  CompletableFuture<Registration> registerForUser(
+      ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    String refusal;
+    if (ReservedNames.contains(name)) {
+      refusal = ReservedNames.RULE;
+    } else if (metadata.containsKey(Claim.FENCE)) {
+      // A fence would win every conflict, and its loser would not be notified.
+      refusal = "the metadata key " + Claim.FENCE + " is reserved for Roster";
+    } else if (mode instanceof Mode.Update && isLeased(name, pid)) {
+      refusal = "only the holder of its lease can change it";
+    } else {
+      return register(name, pid, metadata, mode);
+    }
+    return completedFuture(new Registration.Refused(name, refusal));
+  }
+
+  boolean isLeased(ProcessName name, Pid pid) {
+    return replica
+        .table
+        .reservations
+        .of(name.value())
+        .filter(it -> it.owner().equals(pid))
+        .isPresent();
+  }
+
   /** The metadata must come from {@link Claim#checkedMetadata}. */
   CompletableFuture<Registration> register(
       ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
@@ -127,15 +153,9 @@ final class RequestRouter {
       return completedFuture(
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
     }
-    Optional<Pid> worker = replica.worker(name);
-    if (mode instanceof Mode.Update && worker.isPresent() && !replica.isRegistered(name)) {
-      return completedFuture(new Registration.Refused(name, "it is the name of a worker"));
-    }
-    if (worker.isPresent() && !(mode instanceof Mode.Replace) && !replica.isRegistered(name)) {
-      return completedFuture(
-          worker.get().equals(pid)
-              ? new Registration.Registered(name, pid)
-              : new Registration.AlreadyRegistered(name, worker.get()));
+    Optional<Registration> ofWorker = resultForWorker(name, pid, mode);
+    if (ofWorker.isPresent()) {
+      return completedFuture(ofWorker.get());
     }
     ProcessRuntime.of(system).onEffect();
     if (!pid.node().equals(self)) {
@@ -169,6 +189,24 @@ final class RequestRouter {
           }
         });
     return result.copy(); // cancelling it must not skip the count
+  }
+
+  /** Present if the name is a worker's, even while that does not run. */
+  private Optional<Registration> resultForWorker(ProcessName name, Pid pid, Mode mode) {
+    Optional<Pid> worker = replica.worker(name);
+    // A lease keeps a name that it had before the worker's type was known.
+    boolean isReserved =
+        worker.isPresent() || (!(mode instanceof Mode.Restore) && replica.workers.isReserved(name));
+    if (!isReserved || replica.isRegistered(name)) {
+      return Optional.empty();
+    }
+    if (worker.isEmpty() || !(mode instanceof Mode.Unique || mode instanceof Mode.Restore)) {
+      return Optional.of(new Registration.Refused(name, "it is the name of a worker"));
+    }
+    return Optional.of(
+        worker.get().equals(pid)
+            ? new Registration.Registered(name, pid)
+            : new Registration.AlreadyRegistered(name, worker.get()));
   }
 
   /** An engine may learn of an exit later than this node's links and monitors. */
@@ -225,15 +263,27 @@ final class RequestRouter {
     switch (message) {
       case RegisterRequest(long id, var name, var pid, var metadata, boolean replace) -> {
         Mode mode = replace ? new Mode.Replace() : new Mode.Unique();
-        serve(send, pid, () -> register(name, pid, metadata, mode), r -> new TransferAnswer(id, r));
+        serve(
+            send,
+            pid,
+            () -> registerForUser(name, pid, metadata, mode),
+            r -> new TransferAnswer(id, r));
       }
       case UpdateRequest(long id, var name, var pid, var metadata) -> {
         var mode = new Mode.Update();
-        serve(send, pid, () -> register(name, pid, metadata, mode), r -> new TransferAnswer(id, r));
+        serve(
+            send,
+            pid,
+            () -> registerForUser(name, pid, metadata, mode),
+            r -> new TransferAnswer(id, r));
       }
       case TransferRequest(long id, var name, var owner, var pid) -> {
         var mode = new Mode.Transfer(owner);
-        serve(send, pid, () -> register(name, pid, Map.of(), mode), r -> new TransferAnswer(id, r));
+        serve(
+            send,
+            pid,
+            () -> registerForUser(name, pid, Map.of(), mode),
+            r -> new TransferAnswer(id, r));
       }
       case UnregisterRequest(long id, var name, var pid) ->
           serve(send, pid, () -> unregister(name, pid), held -> new UnregisterAnswer(id, held));

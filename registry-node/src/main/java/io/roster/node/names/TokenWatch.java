@@ -1,6 +1,7 @@
 package io.roster.node.names;
 
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class TokenWatch implements Runnable {
   private final Supplier<OptionalLong> token;
   private final Consumer<OptionalLong> listener;
+  private final AtomicBoolean isQueued = new AtomicBoolean();
   private @Nullable OptionalLong reported;
 
   TokenWatch(Supplier<OptionalLong> token, Consumer<OptionalLong> listener) {
@@ -19,8 +21,14 @@ final class TokenWatch implements Runnable {
     this.listener = listener;
   }
 
+  /** Returns false if a run is already queued. Any thread may call it. */
+  boolean request() {
+    return !isQueued.getAndSet(true);
+  }
+
   @Override
   public void run() {
+    isQueued.set(false);
     OptionalLong now = token.get();
     if (!now.equals(reported)) {
       reported = now;

@@ -90,7 +90,8 @@ public final class Quorum {
         () -> {
           boolean isHeld = tenure.status().isHeld();
           if (wasHeld.getAndSet(isHeld) != isHeld) {
-            calls.execute(() -> system.guarded("quorum listener", () -> listener.onChange(isHeld)));
+            calls.executeOrMerge(
+                isHeld, () -> system.guarded("quorum listener", () -> listener.onChange(isHeld)));
           }
         };
     return tenure.onChange(onChange)::run;

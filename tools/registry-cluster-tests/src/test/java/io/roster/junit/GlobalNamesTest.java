@@ -84,7 +84,7 @@ class GlobalNamesTest {
       var one = idle(a);
       var two = idle(c);
       a.names().register("rooms", one);
-      a.names().register("$lock/room/1", one);
+      var _ = a.locks().tryLock("room/1").orElseThrow();
       a.names().register("room/1", one);
       c.names().register(new ProcessName("room/2"), two, Map.of("zone", "north"));
 

@@ -15,7 +15,6 @@ import io.roster.node.RosterNode;
 import io.roster.node.locks.HeldLock;
 import io.roster.node.locks.LockResult;
 import io.roster.node.locks.Locks;
-import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.WaitingLines;
@@ -55,32 +54,6 @@ class LocksTest {
   @AfterEach
   void close() {
     cluster.close();
-  }
-
-  @ModeTest(cases = {"reRegister", "transfer", "unregister"})
-  void taking_a_lock_by_its_reserved_name_is_logged_and_fenced(String method) {
-    String name = Claim.LOCK_PREFIX + "l";
-    try (var log = new NodeLog()) {
-      onA.tryLock("l").orElseThrow().close();
-      var lease = a.lease(TIMEOUT);
-      assertThat(lease.lock("m", TIMEOUT)).isPresent();
-      lease.close();
-      long token = onA.lock("l", TIMEOUT).orElseThrow().token();
-      Pid holder = a.names().whereis(name).orElseThrow();
-      assertThat(log.warningsOf(GlobalNames.class)).isEmpty();
-
-      Pid taker = idle(a);
-      switch (method) {
-        case "reRegister" -> a.names().reRegister(name, taker);
-        case "transfer" -> a.names().transfer(name, holder, taker);
-        default -> a.names().unregister(name, holder);
-      }
-      a.system().exit(taker, ExitReason.killed());
-
-      await().atMost(TIMEOUT).until(() -> !log.warningsOf(GlobalNames.class).isEmpty());
-      assertThat(log.warningsOf(GlobalNames.class)).singleElement().asString().contains(name);
-      assertThat(onB.lock("l", TIMEOUT).orElseThrow().token()).isGreaterThan(token);
-    }
   }
 
   @ModeTest

@@ -10,7 +10,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.RosterNode;
-import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import java.util.List;
@@ -71,6 +70,7 @@ class NameMetadataTest {
         .isEqualTo(new Registration.AlreadyRegistered(ADA, owner));
     assertRefused(a.names().updateMetadata("free", owner, AWAY), "nobody holds it");
     assertRefused(a.names().updateMetadata(ADA, owner, Map.of(Claim.FENCE, "9")), "fence");
+    assertRefused(a.names().register(new ProcessName("x"), owner, Map.of("fence", "9")), "fence");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> a.names().updateMetadata(ADA, owner, Map.of("k", "v".repeat(1024))));
 
@@ -90,22 +90,20 @@ class NameMetadataTest {
   }
 
   @ModeTest
-  void register_ignores_other_metadata_and_warns_once() {
-    try (var log = new NodeLog()) {
-      a.names().register(ADA, owner, ONLINE);
-      a.names().register(ADA, owner);
-      a.names().register(ADA, idle(a), AWAY);
-      assertThat(log.warningsOf(GlobalNames.class)).isEmpty();
+  void registering_again_updates_the_metadata_and_keeps_the_token() {
+    long token = claim(a).epoch();
+    a.names().register(ADA, owner);
+    a.names().registerAll(Map.of(ADA, owner));
+    a.names().register(ADA, idle(a), AWAY);
+    assertThat(claim(a).metadata()).isEqualTo(ONLINE);
 
-      a.names().register(ADA, owner, AWAY);
-      a.names().register(ADA, owner, AWAY);
+    assertThat(b.names().register(ADA, owner, AWAY))
+        .isEqualTo(new Registration.Registered(ADA, owner));
+    assertThat(List.of(claim(a), claim(b))).map(Claim::metadata).containsOnly(AWAY);
 
-      assertThat(log.warningsOf(GlobalNames.class))
-          .singleElement()
-          .asString()
-          .contains("updateMetadata");
-      assertThat(claim(a).metadata()).isEqualTo(ONLINE);
-    }
+    var _ = a.names().registerAsync(ADA, owner, ONLINE);
+    a.names().registerAsync(ADA, owner, Map.of()).join();
+    assertThat(claim(a)).returns(Map.of(), Claim::metadata).returns(token, Claim::epoch);
   }
 
   private static Claim claim(RosterNode node) {

@@ -336,7 +336,9 @@ public final class GossipMembership implements Membership, AutoCloseable {
       case GossipEffect.Announce(MemberEvent event) -> {
         log.onEvent(event);
         counters.onEvent(event);
-        listeners.forEach((calls, listener) -> calls.execute(() -> call(listener, event)));
+        var kind = List.of(event.member().id(), event.getClass());
+        listeners.forEach(
+            (calls, listener) -> calls.executeOrMerge(kind, () -> call(listener, event)));
       }
       case GossipEffect.Paused(Duration time) -> {
         counters.paused(time);

@@ -74,6 +74,7 @@ public final class WorkerNames {
   private final Map<NodeId, List<Source>> sources = new ConcurrentHashMap<>();
   private final Queue<Event> events = new ConcurrentLinkedQueue<>();
   private volatile Runnable onEvents = () -> {};
+  private volatile Predicate<ProcessName> reserved = _ -> false;
 
   public WorkerNames(NodeId self) {
     own = new Source(self);
@@ -81,6 +82,16 @@ public final class WorkerNames {
 
   public static WorkerNames of(ProcessSystem system) {
     return system.extension(WorkerNames.class, () -> new WorkerNames(system.node()));
+  }
+
+  /** Sets the test for the names that belong to a known type or a declared worker. */
+  public void reserve(Predicate<ProcessName> isWorker) {
+    reserved = isWorker;
+  }
+
+  /** Whether the name is that of a worker, which may be idle or not created yet. */
+  public boolean isReserved(ProcessName name) {
+    return reserved.test(name);
   }
 
   public Optional<Pid> whereis(ProcessName name) {
