@@ -24,6 +24,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.NoStoreException;
 import io.roster.node.fleet.internal.FleetStorage;
 import io.roster.node.fleet.internal.host.storage.ConversionMarker;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.hazelcast.HazelcastArbiter;
@@ -45,6 +46,7 @@ import io.roster.node.internal.StopStack;
 import io.roster.node.internal.arbiter.Arbiter;
 import io.roster.node.log.internal.file.DiskFolder;
 import io.roster.node.names.ForwardingNameStore;
+import io.roster.node.quorum.internal.Majority;
 import io.roster.node.raftregistry.internal.handover.Handover;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -145,6 +147,11 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     handover.onStage(arbiter::onStage);
     fleet.admin().standingWatch().whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     links.open(clients::members);
+    gossipSetup.searchList(
+        gossipPart,
+        gossip,
+        Majority.of(system),
+        () -> database.isEmpty() || fleet.admin().standing() == Standing.WORKING);
     Optional<HttpPort> http =
         options.http().isEmpty() ? Optional.empty() : Optional.of(openHttp(services));
 

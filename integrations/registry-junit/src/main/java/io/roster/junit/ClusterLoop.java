@@ -17,12 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs the parts, links, stores and timers of all nodes, and the two clocks.
- * Processes run on their usual threads. Thread-safe.
+ * The thread that runs the parts, links, stores and timers of all nodes, and the clocks. Processes
+ * run on their usual threads. Thread-safe.
  */
 final class ClusterLoop implements Executor, AutoCloseable {
 
   static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final long LIST_STEP_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLoop.class);
 
@@ -31,6 +33,12 @@ final class ClusterLoop implements Executor, AutoCloseable {
 
   /** For Roster's retries and delays. It also follows real time, so that no call waits forever. */
   final MovableTimers protocolTime;
+
+  /**
+   * For the leases of the majority list. It moves with {@link #protocolTime}, but never so far in
+   * one step that a lease runs out. So a test can skip days without a renewal for each second.
+   */
+  private final MovableTimers listTime;
 
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
@@ -43,12 +51,19 @@ final class ClusterLoop implements Executor, AutoCloseable {
   ClusterLoop(boolean skipsPauses) {
     var pauseless = new PauselessTicker(Ticker.SYSTEM);
     protocolTime = new MovableTimers(skipsPauses ? pauseless : Ticker.SYSTEM);
+    listTime = new MovableTimers(pauseless);
     Runnable tick =
         () -> {
           pauseless.beat();
           protocolTime.fireDue();
+          listTime.fireDue();
         };
     var _ = thread.scheduleWithFixedDelay(tick, 5, 5, TimeUnit.MILLISECONDS);
+  }
+
+  void advanceProtocols(long nanos) {
+    listTime.advance(Math.min(nanos, LIST_STEP_NANOS_MAX));
+    protocolTime.advance(nanos);
   }
 
   @Override
@@ -126,6 +141,28 @@ final class ClusterLoop implements Executor, AutoCloseable {
     @Override
     public long nowNanos() {
       return protocolTime.nowNanos();
+    }
+
+    /** The scheduler of one of the node's parts. */
+    Scheduler forPart(String name) {
+      return !name.equals("majority")
+          ? this
+          : new Scheduler() {
+            @Override
+            public void execute(Runnable task) {
+              Inbox.this.execute(task);
+            }
+
+            @Override
+            public Scheduled after(Duration delay, Runnable task) {
+              return listTime.after(delay, () -> execute(task));
+            }
+
+            @Override
+            public long nowNanos() {
+              return listTime.nowNanos();
+            }
+          };
     }
 
     /** Keeps the node's tasks until {@link #release}. Call it on the loop. */

@@ -22,7 +22,7 @@ import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.internal.start.StartGate;
-import io.roster.node.quorum.Quorum;
+import io.roster.node.quorum.internal.Majority;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -294,6 +294,7 @@ public final class TestCluster implements AutoCloseable {
       handles.put(node, handle);
       started.put(node, services);
       topology.add(node);
+      node.endSearch();
       return node;
     } catch (Exception e) {
       throw cannotStart(node, e);
@@ -396,6 +397,13 @@ public final class TestCluster implements AutoCloseable {
                     "node %s to move its workers, got: %s"
                         .formatted(node.name(), services.fleet().moves())));
     services.stopProcesses(node.options.drainTimeout().plus(node.options.stopTimeout()), callers);
+    var majority = Majority.of(node.system);
+    if (majority.hasList()) {
+      var left = majority.leave();
+      for (idle.await(); !left.isDone() && !isClosed; idle.await()) {
+        loop.advanceProtocols(SHORT_STEP.toNanos());
+      }
+    }
     idle.await();
     remove(node, State.LEFT);
     runProtocols();
@@ -450,6 +458,14 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
+   * Does what {@code roster declare-gone} does, on {@link #node()}: a cluster without voters goes
+   * on without these nodes, although they were half or more of its majority list.
+   */
+  public synchronized void declareGone(String... names) {
+    change(() -> Majority.of(node().system()).declareGone(List.of(names)));
+  }
+
+  /**
    * Moves the clock. Timers fire in order, and the cluster handles the effects of each before the
    * next, so a periodic timer fires once for each period.
    *
@@ -468,7 +484,7 @@ public final class TestCluster implements AutoCloseable {
       // The protocols go first, because their timers were due before the end of the step. Within
       // a second, the nodes find the next durable timer of an idle worker, which may end the step.
       long first = Math.min(loop.testTime.untilNext(remaining), SCAN.toNanos());
-      loop.protocolTime.advance(first);
+      loop.advanceProtocols(first);
       idle.await();
       // A longer step would outlast the leases of a quorum, a client or the code in a node.
       boolean hasLeases =
@@ -477,7 +493,7 @@ public final class TestCluster implements AutoCloseable {
               || started.values().stream().anyMatch(it -> it.ownSession().mayBeRenewing());
       long step = loop.testTime.untilNext(hasLeases ? first : remaining);
       if (step > first) {
-        loop.protocolTime.advance(step - first);
+        loop.advanceProtocols(step - first);
         idle.await();
       }
       loop.testTime.advance(step);
@@ -491,7 +507,7 @@ public final class TestCluster implements AutoCloseable {
   synchronized void skip(Duration duration) {
     for (long i = duration.dividedBy(LONG_STEP); i > 0; i--) {
       idle.await();
-      loop.protocolTime.advance(LONG_STEP.toNanos());
+      loop.advanceProtocols(LONG_STEP.toNanos());
     }
   }
 
@@ -551,7 +567,7 @@ public final class TestCluster implements AutoCloseable {
         throw new AssertionError("the cluster did not settle: expected " + found.get());
       }
       Duration step = found.isPresent() ? SHORT_STEP : LONG_STEP;
-      loop.protocolTime.advance(step.toNanos());
+      loop.advanceProtocols(step.toNanos());
       skipped = skipped.plus(step);
     }
   }
@@ -595,7 +611,7 @@ public final class TestCluster implements AutoCloseable {
     return running()
         .sorted(
             Comparator.comparing((TestNode node) -> standing(node) == Standing.OUTSIDE)
-                .thenComparing(node -> !Quorum.of(node.system).isHeld()));
+                .thenComparing(node -> !Majority.of(node.system).isHeld()));
   }
 
   private RosterNode handle(TestNode node) {

@@ -1,5 +1,7 @@
 package io.roster.junit;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -22,6 +24,8 @@ import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
 import io.roster.node.log.internal.file.LogFolder;
+import io.roster.node.quorum.internal.Majority;
+import io.roster.node.quorum.internal.protocol.MajorityInput;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -65,7 +69,7 @@ final class TestNode {
             .ticker(loop.testTime)
             .timers((delay, action) -> loop.testTime.after(delay, () -> inbox.execute(action)))
             .build();
-    var _ = system.extension(Part.Schedulers.class, () -> _ -> inbox);
+    var _ = system.extension(Part.Schedulers.class, () -> inbox::forPart);
     var metadata =
         NodeMetadata.PLAIN
             .withArbiterReady(true)
@@ -118,6 +122,12 @@ final class TestNode {
     acceptor = Optional.of(clients);
     view.onStarted(system);
     return services;
+  }
+
+  /** The node has met all others that it can reach, and may begin a majority list. */
+  void endSearch() {
+    var up = view.members().stream().filter(Member::isUp).map(Member::id).collect(toSet());
+    Majority.of(system).found(new MajorityInput.Seeds(true, List.of(), up));
   }
 
   /** Asks the clients to move, and accepts no more. Their requests still get replies. */

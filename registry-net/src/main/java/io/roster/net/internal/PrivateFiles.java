@@ -53,7 +53,8 @@ public final class PrivateFiles {
     }
   }
 
-  private static void syncFolder(Path folder) throws IOException {
+  /** Makes earlier renames and deletions in the folder durable. */
+  public static void syncFolder(Path folder) throws IOException {
     try {
       sync(folder);
     } catch (AccessDeniedException e) {

@@ -13,7 +13,8 @@ public enum Feature {
   GROUPS(5),
   ADMIN(6),
   TOPICS(7),
-  NAME_STORE(8);
+  NAME_STORE(8),
+  MAJORITY(11);
 
   private final int number;
 

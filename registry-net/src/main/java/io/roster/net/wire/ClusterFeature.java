@@ -19,7 +19,10 @@ package io.roster.net.wire;
  */
 public enum ClusterFeature {
   /** A failure has a code for its cause, so that no receiver has to match its text. */
-  FAILURE_CODES(10);
+  FAILURE_CODES(10),
+
+  /** Nodes without voters keep a majority list. */
+  MAJORITY_LIST(10);
 
   /** The version of the last release. Older nodes and clients are refused. */
   public static final int OLDEST = 9;

@@ -2,6 +2,8 @@ package io.roster.node.internal;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
@@ -9,6 +11,7 @@ import io.roster.core.internal.patience.PatientTests;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.membership.internal.crypto.Keyring;
@@ -26,6 +29,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.health.internal.protocol.HealthSettings;
+import io.roster.node.quorum.internal.Majority;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -35,6 +39,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -45,6 +50,8 @@ import org.slf4j.Logger;
 public final class GossipSetup implements AutoCloseable {
   private static final Logger LOG = Loggers.of(GossipSetup.class);
   private static final Duration SEED_TIMEOUT = Duration.ofMillis(1_500);
+
+  private static final Duration SEARCH_PAUSE = Duration.ofMillis(250);
 
   /** Short, because a voter that has moved from a dead host waits it out. */
   private static final Duration VOTER_TIMEOUT = Duration.ofMillis(500);
@@ -58,6 +65,8 @@ public final class GossipSetup implements AutoCloseable {
   private final Keyring keyring;
   private final DnsSeeds seeds;
   private final Optional<NodeTable> table;
+  private final List<InetSocketAddress> remembered;
+  private final Stopwatch gossiping = Stopwatch.createUnstarted();
   private volatile boolean isClosed;
   private volatile Supplier<Set<NodeName>> list = Set::of;
 
@@ -67,6 +76,7 @@ public final class GossipSetup implements AutoCloseable {
     this.options = options;
     memory =
         options.dataDirectory().map(folder -> new NodeMemory(folder, options.name()).checked());
+    remembered = memory.map(NodeMemory::addresses).orElse(List.of());
     configuredKeys = configuredKeys(options);
     // Rotated keys take precedence over the configured ones.
     var rotated = memory.flatMap(NodeMemory::keyring);
@@ -174,11 +184,46 @@ public final class GossipSetup implements AutoCloseable {
             .onSuperseded(by -> onLoss.accept(new NameLoss(by, false)))
             .onRefused(voter -> onLoss.accept(new NameLoss(voter, true)));
     var gossip = GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
+    gossiping.start();
     if (hasSeeds(options)) {
       new SeedWarning(part, seeds::find, () -> !isClosed && gossip.members().size() < 2, LOG::warn)
           .start();
     }
     return gossip;
+  }
+
+  /**
+   * Tells {@code majority} what this node has found, until it has a list.
+   *
+   * @param part may block
+   * @param isAllowed false while a database shows nodes that this one does not reach
+   */
+  public void searchList(
+      Part part, Membership gossip, Majority majority, BooleanSupplier isAllowed) {
+    // The members of a running cluster look for a lost node at its address, once in each interval.
+    Duration wait =
+        options.gossipPort() == 0
+            ? Duration.ZERO
+            : timing(options).reconnectInterval().multipliedBy(2);
+    var incarnations = new Incarnations(options.cluster(), keyring, Clock.systemUTC());
+    Runnable search =
+        new Runnable() {
+          private int attempts;
+
+          @Override
+          public void run() {
+            if (isClosed || !majority.list().isEmpty()) {
+              return;
+            }
+            part.after(++attempts < 40 ? SEARCH_PAUSE : SEARCH_PAUSE.multipliedBy(8), this);
+            var found =
+                new SeedCount(seeds.find(), seeds.unresolved(), remembered)
+                    .count(
+                        gossip, it -> incarnations.knowing(gossip.self().id(), it, VOTER_TIMEOUT));
+            majority.found(isAllowed.getAsBoolean() ? found : found.notEnough());
+          }
+        };
+    part.after(Comparators.max(Duration.ZERO, wait.minus(gossiping.elapsed())), search);
   }
 
   public static boolean hasSeeds(NodeOptions options) {

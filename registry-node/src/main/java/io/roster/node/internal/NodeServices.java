@@ -75,6 +75,7 @@ public record NodeServices(
     MessageTypes types = modules.messageTypes();
     var quorum = Tenure.create(system, options.quorumVoters());
     NodeCondition.of(system).requireMajority(() -> Majority.of(system).isHeld());
+    Majority.start(system, transport, options.dataDirectory());
     var budget = ByteBudget.of(system);
     RemoteSignals.connect(system, budget, transport, types);
 

@@ -6,6 +6,8 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.hazelcast.HazelcastArbiter;
+import io.roster.node.quorum.internal.Majority;
+import io.roster.node.quorum.internal.protocol.MajorityMachine;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -147,9 +149,11 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   }
 
   private void announceLeave() {
-    var quorumGivenUp = parts.services().quorum().leave();
+    var majority = Majority.of(parts.system());
+    var leaseGivenUp = majority.leave();
     handOverCopies();
-    var _ = await(quorumGivenUp, ANNOUNCE_TIMEOUT);
+    Duration handOver = majority.hasList() ? MajorityMachine.HAND_OVER_MAX : Duration.ZERO;
+    var _ = await(leaseGivenUp, ANNOUNCE_TIMEOUT.plus(handOver));
     await(parts.services().handover().leave(), ANNOUNCE_TIMEOUT);
     // The other nodes close their links now. Reconnecting would look like a rejoin.
     parts.transport().stopLinking();

@@ -1,12 +1,22 @@
 package io.roster.node.quorum.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Transport;
+import io.roster.node.quorum.internal.protocol.MajorityInput;
 import io.roster.node.quorum.internal.protocol.TenureStatus;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Whether this node is on the side with a majority: of the voters, or without voters of the
@@ -16,17 +26,45 @@ import java.util.SortedSet;
 public final class Majority {
   private final Tenure tenure;
 
-  private Majority(ProcessSystem system) {
-    tenure = Tenure.of(system);
+  /** Empty with voters. */
+  private final Optional<MajorityPart> part;
+
+  private Majority(Tenure tenure, Optional<MajorityPart> part) {
+    this.tenure = tenure;
+    this.part = part;
   }
 
+  /** Without a call of {@link #start} and without voters, the majority is always held. */
   public static Majority of(ProcessSystem system) {
-    return system.extension(Majority.class, () -> new Majority(system));
+    return system.extension(
+        Majority.class, () -> new Majority(Tenure.of(system), Optional.empty()));
+  }
+
+  /** Call it after {@link Tenure#create}, and before {@link #of} and the first link. */
+  public static void start(ProcessSystem system, Transport transport, Optional<Path> directory) {
+    var file = directory.map(it -> new MajorityFile(it, system.node().name()));
+    if (Tenure.of(system).isEnabled()) {
+      // The list would be outdated if the voters were turned off again.
+      file.ifPresent(MajorityFile::delete);
+      MajorityPart.abstain(transport);
+      return;
+    }
+    var part = new MajorityPart(system, transport, file);
+    var started = new Majority(part.tenure, Optional.of(part));
+    checkState(
+        system.extension(Majority.class, () -> started) == started,
+        "invariant: the majority was used before this call");
+    part.start();
   }
 
   /** See {@link Tenure#isHeld}. */
   public boolean isHeld() {
     return tenure.isHeld();
+  }
+
+  /** Whether the node lacks the majority, but will get it within seconds if nothing fails. */
+  public boolean isStarting() {
+    return part.isPresent() && !isHeld() && absent().isEmpty();
   }
 
   /** The status that the listeners were last told about. */
@@ -61,8 +99,75 @@ public final class Majority {
     tenure.end(owner);
   }
 
+  /** Whether this node takes part in a majority list, which it does unless it has voters. */
+  public boolean hasList() {
+    return part.isPresent();
+  }
+
+  /** The members of the list without a link. Before the first list, the seeds that it waits for. */
+  public List<String> absent() {
+    return part.map(MajorityPart::absent).orElse(List.of());
+  }
+
   /** Why this node has no majority, and the remedy. Meaningful while it has none. */
   public String refusal() {
-    return "this node has no majority: it " + QuorumHealth.of(tenure).count();
+    return "this node has no majority: " + reason();
+  }
+
+  private String reason() {
+    if (part.isEmpty()) {
+      return "it " + QuorumHealth.of(tenure).count();
+    }
+    List<String> absent = absent();
+    Set<NodeName> list = list();
+    if (absent.isEmpty()) {
+      return list.isEmpty()
+          ? "it is still looking for other nodes. Try again in a few seconds"
+          : "the majority list %s has not granted it a lease yet. Try again in a few seconds"
+              .formatted(list);
+    }
+    return ("it cannot reach %s, %s. Start or reconnect the missing nodes. If they have stopped for"
+            + " good, run: roster declare-gone %s")
+        .formatted(
+            String.join(", ", absent),
+            list.isEmpty() ? "which may have a majority list" : "of the majority list " + list,
+            String.join(" ", absent));
+  }
+
+  /** Tells a node without a list what it has found. */
+  public void found(MajorityInput.Seeds seeds) {
+    part.ifPresent(it -> it.send(seeds));
+  }
+
+  /**
+   * Begins a new list with this node, which has the majority when the old leases have expired. Does
+   * nothing if the node has the majority, because the list then drops the nodes by itself.
+   *
+   * @throws IllegalArgumentException unless {@code nodes} are exactly the {@link #absent} ones
+   */
+  public void declareGone(Collection<String> nodes) {
+    checkArgument(
+        part.isPresent(),
+        "expected a cluster without voters, got: the voters %s. Change --quorum instead",
+        list());
+    if (isHeld()) {
+      return;
+    }
+    List<String> absent = absent();
+    checkArgument(!absent.isEmpty(), "expected a missing node, got: none. %s", refusal());
+    checkArgument(
+        Set.copyOf(nodes).equals(Set.copyOf(absent)),
+        "expected all the nodes that this node waits for and no others (%s), got: %s",
+        String.join(" ", absent),
+        String.join(" ", nodes));
+    part.get().send(new MajorityInput.DeclareGone());
+  }
+
+  /**
+   * Takes the node off the list, and gives up its lease for good. Completes when the others are
+   * told.
+   */
+  public CompletableFuture<Boolean> leave() {
+    return tenure.leave();
   }
 }

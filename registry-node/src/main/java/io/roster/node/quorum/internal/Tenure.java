@@ -71,6 +71,13 @@ public final class Tenure {
     return new Tenure(system, voters);
   }
 
+  /** For {@link Majority} in a cluster without voters. The node's other parts do not see it. */
+  static Tenure ofList(ProcessSystem system) {
+    var tenure = new Tenure(system, ImmutableSortedSet.of());
+    tenure.status = TenureStatus.alone(false);
+    return tenure;
+  }
+
   public boolean isEnabled() {
     return !voters.isEmpty();
   }

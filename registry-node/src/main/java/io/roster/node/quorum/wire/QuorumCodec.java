@@ -22,8 +22,13 @@ public final class QuorumCodec {
   private QuorumCodec() {}
 
   public static ByteString encode(Addressed addressed) {
-    var frame = QuorumFrame.newBuilder().setTo(addressed.incarnation());
-    switch (addressed.message()) {
+    var frame = toProto(addressed.message()).setTo(addressed.incarnation());
+    return VoterFrame.QUORUM.wrap(frame.build().toByteString());
+  }
+
+  static QuorumFrame.Builder toProto(QuorumMessage message) {
+    var frame = QuorumFrame.newBuilder();
+    switch (message) {
       case QuorumMessage.Hello(var voters) -> frame.getHelloBuilder().addAllVoters(texts(voters));
       case QuorumMessage.Renew(long round, int extensions, var voters) ->
           frame
@@ -31,13 +36,13 @@ public final class QuorumCodec {
               .setRound(round)
               .setExtensions(extensions)
               .addAllVoters(texts(voters));
-      case QuorumMessage.Grant(long round, var holders) -> {
-        var grant = frame.getGrantBuilder().setRound(round);
+      case QuorumMessage.Grant(long round, var holders, boolean hasForgotten) -> {
+        var grant = frame.getGrantBuilder().setRound(round).setHasForgotten(hasForgotten);
         holders.forEach(node -> grant.addHolders(IdentityWire.toProto(node)));
       }
       case QuorumMessage.Leave() -> frame.setLeave(true);
     }
-    return VoterFrame.QUORUM.wrap(frame.build().toByteString());
+    return frame;
   }
 
   private static List<String> texts(Set<NodeName> voters) {
@@ -61,7 +66,7 @@ public final class QuorumCodec {
     }
   }
 
-  private static QuorumMessage decode(QuorumFrame frame) throws WireException {
+  static QuorumMessage decode(QuorumFrame frame) throws WireException {
     return switch (frame.getMessageCase()) {
       case HELLO -> new QuorumMessage.Hello(names(frame.getHello().getVotersList()));
       case RENEW -> {
@@ -76,7 +81,8 @@ public final class QuorumCodec {
         for (var holder : frame.getGrant().getHoldersList()) {
           holders.add(IdentityWire.fromProto(holder));
         }
-        yield new QuorumMessage.Grant(frame.getGrant().getRound(), holders);
+        yield new QuorumMessage.Grant(
+            frame.getGrant().getRound(), holders, frame.getGrant().getHasForgotten());
       }
       case LEAVE -> new QuorumMessage.Leave();
       case MESSAGE_NOT_SET ->

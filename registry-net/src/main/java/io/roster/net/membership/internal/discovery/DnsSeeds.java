@@ -44,6 +44,14 @@ public final class DnsSeeds implements SeedDiscovery, AutoCloseable {
     return lookups.findAll(names, SLOW);
   }
 
+  /** The names for which no {@link #find} has found an address. */
+  public List<String> unresolved() {
+    return names.stream()
+        .filter(it -> lookups.last(it).isEmpty())
+        .map(it -> it instanceof SeedName.Srv(String srv) ? srv : it.toString())
+        .toList();
+  }
+
   private List<InetSocketAddress> lookUp(SeedName name) throws IOException {
     var before = lookups.last(name);
     try {

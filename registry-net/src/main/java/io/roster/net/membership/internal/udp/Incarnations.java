@@ -109,6 +109,15 @@ public record Incarnations(String cluster, Keyring keyring, Clock clock) {
         .anyMatch(it -> it.message.orElse(null) instanceof StreamMessage.Alive);
   }
 
+  /** The addresses at which a node answers that has {@code id} as a member. */
+  public List<InetSocketAddress> knowing(
+      NodeId id, List<InetSocketAddress> nodes, Duration timeout) {
+    return ask(nodes, new StreamMessage.WhoIs(id.name()), timeout, sofar -> false).stream()
+        .filter(it -> it.members().anyMatch(member -> member.id().equals(id)))
+        .map(Reply::from)
+        .toList();
+  }
+
   private List<Reply> ask(
       List<InetSocketAddress> nodes,
       StreamMessage question,

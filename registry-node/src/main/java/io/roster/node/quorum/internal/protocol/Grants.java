@@ -1,10 +1,12 @@
 package io.roster.node.quorum.internal.protocol;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -54,6 +56,15 @@ final class Grants {
     return list.size() / 2 + 1;
   }
 
+  /**
+   * Whether these replies speak for a list. A member that has forgotten may have known a newer
+   * list, so it counts only if all members have replied.
+   */
+  static boolean isEnough(int listSize, Collection<Boolean> haveForgotten) {
+    return haveForgotten.size() == listSize
+        || 2 * Collections.frequency(haveForgotten, false) > listSize;
+  }
+
   SortedSet<NodeId> otherHolders() {
     return otherHolders;
   }
@@ -85,7 +96,8 @@ final class Grants {
       return false;
     }
     lists.put(voter, grant);
-    if (lists.size() < majorityOf(voters)) {
+    if (!isEnough(
+        voters.size(), Collections2.transform(lists.values(), QuorumMessage.Grant::hasForgotten))) {
       return false;
     }
     rounds.headMap(round).clear();

@@ -18,8 +18,16 @@ public sealed interface QuorumMessage {
    */
   record Renew(long round, int extensions, Set<NodeName> voters) implements QuorumMessage {}
 
-  /** Grants a lease, and lists all nodes whose leases the voter counts as running. */
-  record Grant(long round, Set<NodeId> holders) implements QuorumMessage {}
+  /**
+   * Grants a lease, and lists all nodes whose leases the voter counts as running.
+   *
+   * @param hasForgotten the sender is on the majority list, but has restarted without its memory
+   */
+  record Grant(long round, Set<NodeId> holders, boolean hasForgotten) implements QuorumMessage {
+    public Grant(long round, Set<NodeId> holders) {
+      this(round, holders, false);
+    }
+  }
 
   /** The sender's owners have ended, and it never holds a lease again. */
   record Leave() implements QuorumMessage {}

@@ -131,6 +131,10 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     return Math.min(renewNanos, untilNanos);
   }
 
+  Voter voter() {
+    return voter;
+  }
+
   private void countBy(SortedSet<NodeName> list, long nowNanos) {
     if (!list.equals(voters)) {
       voters = list;

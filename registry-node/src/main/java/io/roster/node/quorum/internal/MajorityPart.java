@@ -1,0 +1,169 @@
+package io.roster.node.quorum.internal;
+
+import com.google.common.collect.EvictingQueue;
+import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
+import io.roster.core.machine.Host;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
+import io.roster.net.wire.WireException;
+import io.roster.node.quorum.internal.protocol.MajorityEffect;
+import io.roster.node.quorum.internal.protocol.MajorityInput;
+import io.roster.node.quorum.internal.protocol.MajorityMachine;
+import io.roster.node.quorum.internal.protocol.MajorityMemory;
+import io.roster.node.quorum.internal.protocol.MajorityMessage;
+import io.roster.node.quorum.internal.protocol.QuorumMessage;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
+import io.roster.node.quorum.internal.protocol.TenureStatus;
+import io.roster.node.quorum.wire.MajorityCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Runs the {@link MajorityMachine}, on its own thread for the reason of {@link QuorumPart}. */
+final class MajorityPart {
+  private static final Logger LOG = Loggers.of(MajorityPart.class);
+  private static final Duration WRITE_RETRY = Duration.ofSeconds(10);
+
+  /** The messages that may wait for the disk. Older ones are dropped, as a network might. */
+  static final int WAITING_MAX = 4_096;
+
+  final Tenure tenure;
+
+  private final ProcessSystem system;
+  private final Transport transport;
+  private final Optional<MajorityFile> file;
+  private final Part part;
+  private final Host<MajorityInput, MajorityEffect> host;
+  private final Queue<MajorityEffect.Send> waiting = EvictingQueue.create(WAITING_MAX);
+  private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+  private @Nullable MajorityMemory unwritten;
+  private volatile List<String> absent = List.of();
+  private volatile long heldUntilNanos = Long.MIN_VALUE;
+  private volatile boolean isLeaving;
+
+  MajorityPart(ProcessSystem system, Transport transport, Optional<MajorityFile> file) {
+    this.system = system;
+    this.transport = transport;
+    this.file = file;
+    tenure = Tenure.ofList(system);
+    part = Part.start(system, "majority");
+    var memory = file.flatMap(MajorityFile::read);
+    var machine = new MajorityMachine(system.node(), memory, part.nowNanos());
+    host = new Host<>(machine, part, this::perform);
+  }
+
+  /** Call it before the transport has links. */
+  void start() {
+    tenure.runBy(() -> part.nowNanos() < heldUntilNanos, this::leave);
+    host.send(new MajorityInput.Start());
+    transport.onFrames(Feature.MAJORITY, this::receive);
+    transport.onLinks(
+        Transport.LinkListener.of(
+            peer -> host.send(new MajorityInput.LinkUp(peer, knowsLists(transport, peer))),
+            peer -> host.send(new MajorityInput.LinkDown(peer))));
+  }
+
+  /** Replies to each peer that this node has voters, so that none waits for it. */
+  static void abstain(Transport transport) {
+    var reply = new MajorityMessage.Abstain();
+    transport.onFrames(
+        Feature.MAJORITY, (from, _) -> send(transport, new MajorityEffect.Send(from, reply)));
+  }
+
+  private static boolean knowsLists(Transport transport, NodeId peer) {
+    return ClusterFeature.MAJORITY_LIST.isIn(transport.protocol(peer.name()));
+  }
+
+  void send(MajorityInput input) {
+    host.send(input);
+  }
+
+  List<String> absent() {
+    return absent;
+  }
+
+  private CompletableFuture<Boolean> leave() {
+    isLeaving = true;
+    host.send(new MajorityInput.Leave());
+    return left;
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    try {
+      MajorityCodec.decode(system.node(), frame.payload())
+          .ifPresent(it -> host.send(new MajorityInput.Received(from, it)));
+    } catch (WireException e) {
+      LOG.warn("node {}: {}", from, e.getMessage());
+    }
+  }
+
+  private void perform(MajorityEffect effect) {
+    switch (effect) {
+      case MajorityEffect.Store(var memory) -> file.ifPresent(it -> write(it, memory));
+      case MajorityEffect.Send send when unwritten != null && !isRenewal(send) -> waiting.add(send);
+      case MajorityEffect.Send send -> send(transport, send);
+      case MajorityEffect.Absent(var nodes) -> absent = nodes;
+      case MajorityEffect.Left() -> left.complete(true);
+      case MajorityEffect.OfLease(TenureEffect.Held held) -> heldUntilNanos = held.untilNanos();
+      case MajorityEffect.OfLease(TenureEffect.Lost _) -> tenure.ending.beginGrace();
+      case MajorityEffect.OfLease(TenureEffect.KillOwners _) -> tenure.ending.endGrace();
+      case MajorityEffect.OfLease(TenureEffect.Publish(var status)) -> {
+        log(tenure.status(), status);
+        tenure.publish(status);
+      }
+      case MajorityEffect.OfLease _ -> {} // the listeners end their own processes
+    }
+  }
+
+  /** A renewal promises nothing, so a slow disk need not cost the node its lease. */
+  private static boolean isRenewal(MajorityEffect.Send send) {
+    return send.message() instanceof MajorityMessage.OfLease(QuorumMessage.Renew _);
+  }
+
+  private static void send(Transport transport, MajorityEffect.Send send) {
+    // The link may lead to another incarnation by now, of another release.
+    if (knowsLists(transport, send.to())) {
+      var frame = new Frame(Feature.MAJORITY, MajorityCodec.encode(send.to(), send.message()));
+      var _ = transport.sendOrBreak(send.to().name(), Lane.control(), frame);
+    }
+  }
+
+  private void write(MajorityFile to, MajorityMemory memory) {
+    unwritten = memory;
+    var _ = to.write(memory).thenAcceptAsync(isSafe -> written(to, memory, isSafe), part);
+  }
+
+  private void written(MajorityFile to, MajorityMemory memory, boolean isSafe) {
+    if (!memory.equals(unwritten)) {
+      return;
+    }
+    if (isSafe) {
+      unwritten = null;
+      waiting.forEach(it -> send(transport, it));
+      waiting.clear();
+    } else {
+      part.after(WRITE_RETRY, () -> Optional.ofNullable(unwritten).ifPresent(it -> write(to, it)));
+    }
+  }
+
+  private void log(TenureStatus before, TenureStatus now) {
+    if (!before.voters().equals(now.voters())) {
+      LOG.debug("{}: the majority list is {}", system.node(), now.voters());
+    }
+    if (before.isHeld() && !now.isHeld() && !isLeaving) {
+      LOG.warn("{}: lost the majority of the list {}", system.node(), now.voters());
+    } else if (now.isHeld() && !before.isHeld()) {
+      LOG.info("{}: has the majority of the list {}", system.node(), now.voters());
+    }
+  }
+}

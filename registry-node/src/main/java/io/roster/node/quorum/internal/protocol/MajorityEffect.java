@@ -1,0 +1,21 @@
+package io.roster.node.quorum.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import java.util.List;
+
+/** An effect of a {@link MajorityMachine}. */
+public sealed interface MajorityEffect {
+  /** No later {@link Send} may leave the node before this is on its disk. */
+  record Store(MajorityMemory memory) implements MajorityEffect {}
+
+  record Send(NodeId to, MajorityMessage message) implements MajorityEffect {}
+
+  /** Never a {@link TenureEffect.Send} or {@link TenureEffect.Left}. */
+  record OfLease(TenureEffect effect) implements MajorityEffect {}
+
+  /** The members without a link. Before the first list, the seeds and nodes that it waits for. */
+  record Absent(List<String> nodes) implements MajorityEffect {}
+
+  /** The node may stop. */
+  record Left() implements MajorityEffect {}
+}

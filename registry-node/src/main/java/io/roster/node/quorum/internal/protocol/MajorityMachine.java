@@ -1,0 +1,377 @@
+package io.roster.node.quorum.internal.protocol;
+
+import static io.roster.node.quorum.internal.protocol.MajorityList.OLDEST_FIRST;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.machine.Machine;
+import io.roster.node.quorum.internal.protocol.MajorityMessage.Ask;
+import io.roster.node.quorum.internal.protocol.MajorityMessage.Consent;
+import io.roster.node.quorum.internal.protocol.MajorityMessage.Hello;
+import io.roster.node.quorum.internal.protocol.MajorityMessage.Known;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link TenureMachine} in a cluster without voters, and gives it the majority list in place
+ * of the voters. {@code docs/contributors/internals/majority.md} specifies it.
+ */
+public final class MajorityMachine implements Machine<MajorityInput, MajorityEffect> {
+  /** A node stops after this time, even if it is still a member. It outlasts another's crash. */
+  public static final Duration HAND_OVER_MAX = TenureTiming.EXPIRY.plusSeconds(2);
+
+  /** How often a node without the majority asks its peers for a newer list. */
+  private static final long HELLO_NANOS = 1_000_000_000L;
+
+  /** Linked members grant a lease within this time, if enough of them take part. */
+  private static final long STUCK_NANOS = TenureTiming.EXPIRY.plusSeconds(1).toNanos();
+
+  private final NodeId self;
+  private final TenureMachine tenure;
+  private final ListPeers peers = new ListPeers();
+  private final ListKeeper keeper;
+  private final List<MajorityEffect> effects = new ArrayList<>();
+  private final Queue<MajorityMessage> toSelf = new ArrayDeque<>();
+  private @Nullable ListCopy copy;
+  private Optional<MajorityMemory> stored;
+  private MajorityInput.Seeds seeds = new MajorityInput.Seeds(false, List.of(), Set.of());
+  private TenureStatus status = TenureStatus.alone(false);
+  private List<String> absent = List.of();
+  private Phase phase = Phase.STAYING;
+  private long handOverUntilNanos = NEVER;
+  private long helloNanos;
+  private long stuckSinceNanos = NEVER;
+
+  private enum Phase {
+    STAYING,
+    /** The node leaves, but keeps its lease until the list does without it. */
+    HANDING_OVER,
+    ENDING_LEASE,
+    /** A keeper may have added the node just before it heard of the leave. */
+    LEASE_ENDED,
+    LEFT
+  }
+
+  public MajorityMachine(NodeId self, Optional<MajorityMemory> memory, long nowNanos) {
+    this.self = self;
+    stored = memory;
+    tenure = new TenureMachine(self, Set.of(), nowNanos);
+    keeper = new ListKeeper(self, peers);
+    helloNanos = nowNanos + HELLO_NANOS;
+  }
+
+  @Override
+  public List<MajorityEffect> handle(MajorityInput input, long nowNanos) {
+    // First, so that a lease which has run out decides nothing.
+    toTenure(new TenureInput.Start(), nowNanos);
+    switch (input) {
+      case MajorityInput.Start() -> stored.ifPresent(it -> recall(it, nowNanos));
+      case MajorityInput.LinkUp(var peer, boolean knowLists) -> link(peer, knowLists, nowNanos);
+      case MajorityInput.LinkDown(var peer) -> {
+        peers.unlink(peer);
+        toTenure(new TenureInput.LinkDown(peer), nowNanos);
+      }
+      case MajorityInput.Received(var from, var message) -> {
+        receive(from, message, nowNanos);
+        if (message instanceof MajorityMessage.OfLease) {
+          return takeEffects(); // frequent, and the next tick is soon enough
+        }
+      }
+      case MajorityInput.Seeds found -> {
+        boolean isNews = copy == null && found.isEnough() != seeds.isEnough();
+        seeds = found;
+        greet(isNews ? peers.takingPart() : List.of(), nowNanos);
+      }
+      case MajorityInput.DeclareGone() -> {
+        if (!status.isHeld()) {
+          found(true, nowNanos);
+        }
+      }
+      case MajorityInput.Leave() -> beginLeave(nowNanos);
+    }
+    return review(nowNanos);
+  }
+
+  @Override
+  public List<MajorityEffect> tick(long nowNanos) {
+    fromTenure(tenure.tick(nowNanos));
+    if (!status.isHeld() && nowNanos >= helloNanos) {
+      helloNanos = nowNanos + HELLO_NANOS;
+      greet(peers.takingPart(), nowNanos);
+    }
+    return review(nowNanos);
+  }
+
+  @Override
+  public long wakeNanos() {
+    return tenure.wakeNanos();
+  }
+
+  private void recall(MajorityMemory memory, long nowNanos) {
+    var known = ListCopy.bare(memory.list(), memory.promised(), !memory.isAlone());
+    copy = new ListCopy(self, memory.sinceIncarnation(), tenure.voter(), known, nowNanos);
+    if (memory.isAlone()) {
+      tenure.voter().endSilence(nowNanos);
+    }
+    toTenure(new TenureInput.Voters(List.copyOf(memory.list().names())), nowNanos);
+  }
+
+  private void link(NodeId peer, boolean knowLists, long nowNanos) {
+    peers.link(peer);
+    if (knowLists) {
+      greet(List.of(peer), nowNanos);
+      toTenure(new TenureInput.LinkUp(peer), nowNanos);
+    } else {
+      peers.abstain(peer);
+    }
+  }
+
+  private void receive(NodeId from, MajorityMessage message, long nowNanos) {
+    switch (message) {
+      case Hello hello -> heard(from, hello, nowNanos);
+      case MajorityMessage.Abstain() -> {
+        peers.abstain(from);
+        toTenure(new TenureInput.LinkDown(from), nowNanos);
+      }
+      case Ask ask when copy == null || !copy.isCurrent(ask) -> greet(List.of(from), nowNanos);
+      case Ask ask -> {
+        if (copy != null && (!isLeaving() || copy.list().has(self.name()))) {
+          copy.consent(ask, nowNanos).ifPresent(it -> send(from, it));
+        }
+      }
+      case Consent consent -> consented(from, consent, nowNanos);
+      case MajorityMessage.OfLease(QuorumMessage.Renew renew)
+          when !renew.voters().equals(status.voters()) ->
+          greet(List.of(from), nowNanos);
+      case MajorityMessage.OfLease(var ofLease) ->
+          toTenure(new TenureInput.Received(from, ofLease), nowNanos);
+    }
+  }
+
+  private void heard(NodeId from, Hello theirs, long nowNanos) {
+    boolean beginsLeave = theirs.isLeaving() && !peers.said(from, Hello::isLeaving);
+    peers.heard(from, theirs);
+    Hello own = hello(nowNanos);
+    if (prevails(theirs, own)) {
+      adopt(theirs.known().orElseThrow(), nowNanos);
+      greet(peers.thatSaid(Hello::isLeaving), nowNanos);
+    } else if (prevails(own, theirs) || beginsLeave) {
+      send(from, own);
+    }
+    if (copy != null) {
+      theirs.known().ifPresent(copy::raisePromise);
+    }
+  }
+
+  /** Of two lists with different origins, one that works prevails over one that does not. */
+  private static boolean prevails(Hello one, Hello other) {
+    if (one.known().isEmpty() || other.known().isEmpty()) {
+      return one.known().isPresent();
+    }
+    MajorityList list = one.known().get().list();
+    MajorityList rival = other.known().get().list();
+    boolean isByRank = list.origin().equals(rival.origin()) || one.isHeld() == other.isHeld();
+    return isByRank ? list.outranks(rival) : one.isHeld();
+  }
+
+  private void consented(NodeId from, Consent consent, long nowNanos) {
+    ListCopy own = copy;
+    if (own != null && own.isCurrent(consent.ask())) {
+      tenure.voter().inherit(consent.leaseNanos(), nowNanos);
+      keeper.add(from, consent).ifPresent(it -> announce(own.successor(it, 0, nowNanos), nowNanos));
+    }
+  }
+
+  private void found(boolean mayHaveLeases, long nowNanos) {
+    var first = MajorityList.first(self, Optional.ofNullable(copy).map(ListCopy::list));
+    announce(ListCopy.bare(first, first.term(), mayHaveLeases), nowNanos);
+  }
+
+  private void announce(Known next, long nowNanos) {
+    adopt(next, nowNanos);
+    greet(peers.takingPart(), nowNanos);
+  }
+
+  private void adopt(Known next, long nowNanos) {
+    if (copy == null) {
+      copy = new ListCopy(self, self.incarnation(), tenure.voter(), next, nowNanos);
+    } else {
+      copy.adopt(next, nowNanos);
+    }
+    toTenure(new TenureInput.Voters(List.copyOf(next.list().names())), nowNanos);
+  }
+
+  /** Does whatever has become possible. */
+  private List<MajorityEffect> review(long nowNanos) {
+    if (needsFirstList(nowNanos)) {
+      found(false, nowNanos);
+    }
+    for (keep(nowNanos); !toSelf.isEmpty(); keep(nowNanos)) {
+      receive(self, toSelf.remove(), nowNanos);
+    }
+    continueLeave(nowNanos);
+    List<String> missing = findAbsent();
+    if (!missing.equals(absent)) {
+      absent = missing;
+      effects.add(new MajorityEffect.Absent(missing));
+    }
+    return takeEffects();
+  }
+
+  private boolean needsFirstList(long nowNanos) {
+    // Members that were rolled back to the last release never grant again.
+    boolean isStuck =
+        !status.isHeld()
+            && status.voters().stream().anyMatch(peers::abstains)
+            && findAbsent().isEmpty();
+    stuckSinceNanos = isStuck ? Math.min(stuckSinceNanos, nowNanos) : NEVER;
+    boolean isDue =
+        copy == null
+            ? seeds.isEnough() || peers.anyAbstains() || !peers.thatSaid(Hello::mayFound).isEmpty()
+            : isStuck && nowNanos - stuckSinceNanos >= STUCK_NANOS;
+    return isDue
+        && !isLeaving()
+        && (copy != null
+            || (seeds.members().contains(self) && unheardMembers().findAny().isEmpty()))
+        && peers.takingPart().stream()
+            .allMatch(it -> peers.hasHeard(it) && OLDEST_FIRST.compare(self, it) < 0);
+  }
+
+  private Stream<NodeId> unheardMembers() {
+    return seeds.members().stream().filter(it -> !it.equals(self) && !peers.hasHeard(it));
+  }
+
+  private List<String> findAbsent() {
+    if (copy == null) {
+      var unheard = unheardMembers().map(it -> it.name().value()).sorted();
+      return Stream.concat(seeds.absent().stream(), unheard).toList();
+    }
+    return status.voters().stream()
+        .filter(it -> !it.equals(self.name()) && peers.linked(it).isEmpty())
+        .map(NodeName::value)
+        .toList();
+  }
+
+  private void keep(long nowNanos) {
+    ListCopy own = copy;
+    Optional<ListPlan> plan =
+        own == null ? Optional.empty() : keeper.plan(own.list(), status, isLeaving());
+    if (own == null || plan.isEmpty()) {
+      keeper.close();
+      return;
+    }
+    Ask ask = own.nextAsk();
+    for (NodeName name : keeper.ask(ask, plan.get(), nowNanos)) {
+      var node = name.equals(self.name()) ? Optional.of(self) : peers.linked(name);
+      node.filter(_ -> !peers.abstains(name)).ifPresent(it -> send(it, ask));
+    }
+  }
+
+  private boolean isLeaving() {
+    return phase != Phase.STAYING;
+  }
+
+  private void beginLeave(long nowNanos) {
+    if (phase == Phase.STAYING) {
+      // Nobody waits for the lease of a node that is alone.
+      phase = isAlone() ? Phase.LEASE_ENDED : Phase.HANDING_OVER;
+      handOverUntilNanos = status.isHeld() ? nowNanos + HAND_OVER_MAX.toNanos() : nowNanos;
+      greet(peers.takingPart(), nowNanos);
+    }
+  }
+
+  private void continueLeave(long nowNanos) {
+    if (phase == Phase.HANDING_OVER && hasHandedOver(nowNanos)) {
+      phase = Phase.ENDING_LEASE;
+      toTenure(new TenureInput.Leave(), nowNanos);
+    }
+    if (phase == Phase.LEASE_ENDED && hasHandedOver(nowNanos)) {
+      phase = Phase.LEFT;
+      effects.add(new MajorityEffect.Left());
+    }
+  }
+
+  /** Whether most members know a list without this node, or waiting for that is useless. */
+  private boolean hasHandedOver(long nowNanos) {
+    if (copy == null
+        || nowNanos >= handOverUntilNanos
+        || peers.thatSaid(it -> !it.isLeaving()).isEmpty()) {
+      return true;
+    }
+    MajorityList list = copy.list();
+    var knowing = peers.thatSaid(it -> it.known().map(Known::list).equals(Optional.of(list)));
+    return !list.has(self.name())
+        && knowing.stream().filter(it -> list.has(it.name())).count()
+            >= Grants.majorityOf(list.names());
+  }
+
+  private Hello hello(long nowNanos) {
+    return new Hello(
+        Optional.ofNullable(copy).map(it -> it.known(nowNanos)),
+        status.isHeld(),
+        isLeaving(),
+        copy == null && seeds.isEnough());
+  }
+
+  private void greet(Collection<NodeId> nodes, long nowNanos) {
+    Hello hello = hello(nowNanos);
+    nodes.stream().filter(it -> !it.equals(self)).forEach(it -> send(it, hello));
+  }
+
+  private void send(NodeId to, MajorityMessage message) {
+    if (to.equals(self)) {
+      toSelf.add(message);
+    } else {
+      effects.add(new MajorityEffect.Send(to, message));
+    }
+  }
+
+  private void toTenure(TenureInput input, long nowNanos) {
+    fromTenure(tenure.handle(input, nowNanos));
+  }
+
+  private void fromTenure(List<TenureEffect> ofTenure) {
+    for (TenureEffect effect : ofTenure) {
+      switch (effect) {
+        case TenureEffect.Send(_, QuorumMessage.Hello _) -> {}
+        case TenureEffect.Send(var to, var sent) -> send(to, new MajorityMessage.OfLease(sent));
+        case TenureEffect.Left() -> phase = Phase.LEASE_ENDED;
+        case TenureEffect.Publish(var next) -> {
+          status = next;
+          effects.add(new MajorityEffect.OfLease(effect));
+        }
+        default -> effects.add(new MajorityEffect.OfLease(effect));
+      }
+    }
+  }
+
+  private boolean isAlone() {
+    return peers.isEmpty()
+        && status.isHeld()
+        && status.otherHolders().isEmpty()
+        && status.voters().equals(Set.of(self.name()));
+  }
+
+  private List<MajorityEffect> takeEffects() {
+    if (copy != null) {
+      // Links close during a stop, and a node that has just started has no lease yet.
+      boolean wasAlone = stored.filter(MajorityMemory::isAlone).isPresent();
+      var memory = copy.memory(wasAlone ? peers.isEmpty() : !isLeaving() && isAlone());
+      if (!stored.equals(Optional.of(memory))) {
+        stored = Optional.of(memory);
+        effects.addFirst(new MajorityEffect.Store(memory));
+      }
+    }
+    var taken = List.copyOf(effects);
+    effects.clear();
+    return taken;
+  }
+}

@@ -1,0 +1,37 @@
+package io.roster.node.quorum.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.node.quorum.internal.protocol.MajorityList.Term;
+import java.util.Map;
+import java.util.Optional;
+
+/** A message about the majority list. Any of them may be lost. */
+public sealed interface MajorityMessage {
+  /**
+   * The sender's state, and the first message on a link.
+   *
+   * @param mayFound the sender has no list, and reaches most of its seeds
+   */
+  record Hello(Optional<Known> known, boolean isHeld, boolean isLeaving, boolean mayFound)
+      implements MajorityMessage {}
+
+  /**
+   * A list, and the leases that a node must know before it grants under that list.
+   *
+   * @param leaseNanos how long each lease still runs
+   * @param silenceNanos for how long further leases may run that the sender cannot list
+   */
+  record Known(MajorityList list, Term promised, Map<NodeId, Long> leaseNanos, long silenceNanos) {}
+
+  /** The sender has voters, so it takes no part. */
+  record Abstain() implements MajorityMessage {}
+
+  /** The keeper asks whether it may replace {@code list}. */
+  record Ask(Term term, MajorityList list) implements MajorityMessage {}
+
+  /** For the other components, see {@link QuorumMessage.Grant} and {@link Known}. */
+  record Consent(Ask ask, boolean hasForgotten, Map<NodeId, Long> leaseNanos)
+      implements MajorityMessage {}
+
+  record OfLease(QuorumMessage message) implements MajorityMessage {}
+}

@@ -1,0 +1,88 @@
+package io.roster.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.roster.node.RosterNode;
+import io.roster.node.quorum.internal.Majority;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which nodes of a test cluster have the majority. */
+class MajorityTest {
+
+  private static Majority majority(RosterNode node) {
+    return Majority.of(node.system());
+  }
+
+  private static List<String> holders(TestCluster cluster) {
+    return cluster.nodes().stream()
+        .filter(it -> majority(it).isHeld())
+        .map(it -> it.id().name().value())
+        .toList();
+  }
+
+  @ParameterizedTest(name = "voters: {0}")
+  @ValueSource(booleans = {false, true})
+  void only_the_larger_side_has_it(boolean hasVoters) {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, hasVoters))) {
+      cluster.split("a");
+
+      assertThat(holders(cluster)).containsExactly("b", "c");
+      assertThat(majority(cluster.node("b")).mayHold(cluster.node("a").id())).isFalse();
+      assertThat(majority(cluster.node("a")).refusal()).contains("no majority", "b, c");
+      assertThat(cluster.node("a").quorum().isHeld()).isEqualTo(!hasVoters);
+
+      cluster.heal();
+
+      assertThat(holders(cluster)).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  void neither_a_jump_of_the_clock_nor_the_leaves_of_all_others_cost_it() {
+    try (var cluster = TestCluster.start(3)) {
+      Majority last = majority(cluster.node("c"));
+      var losses = new AtomicInteger();
+      var _ = last.onChange(() -> losses.addAndGet(last.status().isHeld() ? 0 : 1));
+
+      cluster.advance(Duration.ofDays(30));
+      cluster.leave("a");
+      cluster.leave("b");
+
+      assertThat(holders(cluster)).containsExactly("c");
+      assertThat(losses).hasValue(0);
+    }
+  }
+
+  @Test
+  void a_declaration_must_name_exactly_the_missing_members() {
+    try (var cluster = TestCluster.start(2)) {
+      cluster.kill("a");
+      assertThat(majority(cluster.node()).refusal()).endsWith("roster declare-gone a");
+
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> cluster.declareGone("a", "b"))
+          .withMessageContaining("(a), got: a b");
+      assertThat(holders(cluster)).isEmpty();
+      cluster.declareGone("a");
+
+      assertThat(holders(cluster)).containsExactly("b");
+    }
+  }
+
+  @Test
+  void the_only_member_recovers_from_a_crash_without_a_data_directory() {
+    try (var cluster = TestCluster.start(2)) {
+      cluster.kill("a");
+
+      cluster.addNode("a");
+
+      assertThat(holders(cluster)).containsExactly("b", "a");
+    }
+  }
+}
