@@ -24,7 +24,8 @@
  *
  * RULES. The switch that removes a rule is named in brackets.
  * 1. Invite. The founders are the voters that the chair reaches, and the chair has the first name among them.
- *    First start: none has a copy or has seen a log [MEMORY], and they are a majority of the voters in --quorum [MAJORITY].
+ *    First start: none has a copy or has seen a log, and they are all voters in --quorum [FIRST_WITH_ALL]. A majority is
+ *    enough [MAJORITY] if the operator has marked each of them as new [EACH_MARK]. A mark counts for one run of its node.
  *    Founding again: they are all voters of the last list that they have seen, whatever --quorum says [ALL_VOTERS], and no
  *    copy is foreign to the newest [LINEAGE]. Also, their storage ids are no majority of the newest copy's voting members
  *    [NO_MAJORITY_LEFT], or one has retired that log or seen its successor. The new log descends from all that they have seen.
@@ -36,8 +37,8 @@
  * 3. Found. With all pledges, the chair fetches the newest copy [NEWEST] and applies all its entries, committed or not.
  *    It stores the result as the first snapshot of the new log. That write is the decision; until then it may give up.
  *    Each voter of the list gets a voting seat. An absent one gets a placeholder id, which never votes.
- *    After founding again, the voters warn that changes may be lost. New grants wait 1.1 times the longest of the default
- *    lease, longest-lease and the leases in that copy. The wait is part of the snapshot, so that it survives a crash.
+ *    After founding again, the voters warn that changes may be lost. New grants wait 1.1 times the longest lease
+ *    that the replaced log may have granted. The wait is part of the snapshot, so that it survives a crash.
  * 4. Join. A voter that is a committed member of a peer's log stores that peer's snapshot, if it is empty or has an
  *    ancestor of that log [LINEAGE]. This ends its pledge. It runs Raft in that log only afterwards.
  *    A voter that has seen a successor of its log runs no Raft until it has joined a newer one [SUCCESSOR].
@@ -49,14 +50,11 @@
  *    member only while all other seats vote [ONE_SWAP]. A returning directory of this log keeps its term and vote.
  * 7. Readmit. A voter never joins a foreign log or deletes its own. It reports both. The operator stops it and moves
  *    its log's folder away, and rule 6 admits it [READMISSION].
- * 8. If no voter has a data directory, each restart loses the durable state. A majority may then found again. A voter
- *    readmits itself, with a new storage id, when it meets a foreign log and fewer than a majority have its own.
  *
  * CHECKED in every state, for three voters, any number of crashes and attempts, and FAULTS other faults.
- * Without directories, a restart is such a fault, and there are two foundings before the faults stop.
  *   - At most one log can commit.
  *   - If the faults stop and all voters are present, the rules can make all of them vote in one log.
- *   With directories also:
+ *   - No first start begins while any voter has a confirmed change.
  *   - A log that can commit has every confirmed change, except under limits A, B and D.
  *   - No attempt begins while a log can commit, unless a founder has retired the newest log.
  *   - Crashes and rival chairs cause no second founding. Nor does one lost directory, if all voters were voting.
@@ -64,8 +62,7 @@
  *   REACH finds a second founding that keeps the change and admits a returned directory.
  *
  * LIMITS
- * A. An empty majority that reaches no node that has seen a log looks like a first start, and founds a foreign log. This takes
- *    two wiped voters, or one beside a voter that has never run. So a chair should wait a while for absent voters before a first start.
+ * A. If all voters are empty and reach no node that has seen a log, they cannot tell that from a first start, and found a foreign log.
  * B. A change can be lost if all directories that have it are away at once, even if they return.
  * C. Pledged voters wait for their chair, or for a new node with its name, unless a peer already has the new log.
  * D. A majority of old directories that return together revive their log, until they reach a node that has seen its successor.
@@ -75,7 +72,7 @@
  *   - Raft is correct. An election with a commit is one step, so there are no terms or uncommitted entries.
  *     Removing a member and adding the learner are one entry.
  *   - A directory returns as it left. An earlier backup has the same storage id, and breaks Raft.
- *   - One node runs for each name. The list does not change, which tenure.pml and the simulator cover. All have directories, or none has.
+ *   - One node runs for each name. The list does not change, which tenure.pml and the simulator cover.
  *   - A chair or leader reads the Statuses in one step. For a chair, rule 2 justifies this, and a stale Invite is a fault.
  *   - An attempt that is given up releases its voters at once. A later release would only keep them idle.
  *   - Readmission happens only after the faults have stopped.
@@ -120,7 +117,6 @@ typedef Attempt {
 }
 Attempt attempt[2]; /* the last voter is never the first of a majority */
 
-bool hasDisks;
 byte faults, foundings;
 
 /* Only for the checks. */
@@ -179,7 +175,7 @@ inline commit(v, w) {
 }
 
 inline confirm(v, w) {
-  hasDisks && !isConfirmed && commits(v, w, at(v).voting) ->
+  !isConfirmed && commits(v, w, at(v).voting) ->
   at(v).hasChange = true;
   isConfirmed = true;
   commit(v, w)
@@ -230,7 +226,12 @@ inline join(v, w) {
 #define isAbandoned(c) (hasRetired(c, 0) || hasRetired(c, 1) || hasRetired(c, 2))
 #define hasSeenSuccessor(c, v) (attempt[c].founder[v] && known(v) != best(c).log && extends(known(v), best(c).log))
 #define isReplaced(c) (hasSeenSuccessor(c, 0) || hasSeenSuccessor(c, 1) || hasSeenSuccessor(c, 2))
-#define needed(c) ((WITHOUT_MEMORY -> best(c).log : attempt[c].known) && hasDisks && !WITHOUT_ALL_VOTERS -> VOTERS : MAJORITY - WITHOUT_MAJORITY)
+/* A voter is marked until its directory is first replaced. A cluster without marks takes a subset of these steps. */
+#define isMarked(v) (!disk[shelf(v)].id)
+#define lacksMark(c, v) (attempt[c].founder[v] && !isMarked(v))
+#define isDeclared(c) (WITHOUT_EACH_MARK -> isMarked(c) : !lacksMark(c, 0) && !lacksMark(c, 1) && !lacksMark(c, 2))
+#define needsAll(c) (attempt[c].known -> !WITHOUT_ALL_VOTERS : !isDeclared(c) && !WITHOUT_FIRST_WITH_ALL)
+#define needed(c) (needsAll(c) -> VOTERS : MAJORITY - WITHOUT_MAJORITY)
 #define isBase(c, v) (!attempt[c].founder[v] || extends(best(c).log, at(v).log))
 
 inline forget(c) {
@@ -256,7 +257,8 @@ inline invite(c, set) {
   :: size(set) >= needed(c) && (!hasMajorityLeft(c) || isAbandoned(c) || isReplaced(c) || WITHOUT_NO_MAJORITY_LEFT) &&
      (isBase(c, 0) && isBase(c, 1) && isBase(c, 2) || WITHOUT_LINEAGE) ->
      for (i : 0 .. VOTERS - 1) {
-       assert(!(hasDisks && canLead(i)) || isAbandoned(c))
+       assert(!canLead(i) || isAbandoned(c));
+       assert(attempt[c].known || !at(i).hasChange)
      }
      attempt[c].isOpen = true;
      attempt[c].missing = set & ~(1 << c);
@@ -289,9 +291,9 @@ inline close(c, outcome) {
 
 #define mayFound(c) (isChair(c) && !attempt[c].missing)
 inline found(c) {
-  assert(!hasDisks || foundings == 0 || faults > wasComplete);
+  assert(foundings == 0 || faults > wasComplete);
   assert(foundings < 7);
-  mayBeLost = mayBeLost || hasDisks && foundings > 0 && !attempt[c].known;
+  mayBeLost = mayBeLost || foundings > 0 && !attempt[c].known;
   at(c).log = attempt[c].known | 1 << foundings;
   tidy(c);
   foundings++;
@@ -337,7 +339,7 @@ inline countFault(v) {
   faults++;
   for (i : 0 .. VOTERS - 1) {
     if
-    :: faults == FAULTS || !hasDisks ->
+    :: faults == FAULTS ->
        kept = disk[shelf(i)].id; move(disk[shelf(i)], blank); disk[shelf(i)].id = kept
     :: else
     fi
@@ -348,7 +350,7 @@ inline countFault(v) {
 
 inline loseDisk(v) {
   crash(v);
-  wasComplete = hasDisks && isComplete;
+  wasComplete = isComplete;
   wipe(v);
   countFault(v)
 }
@@ -407,7 +409,7 @@ inline readmit() {
     for (q : 0 .. VOTERS - 1) {
       if
       :: !areRelated(at(p).log, at(q).log) && at(q).log != at(3 - p - q).log && !WITHOUT_READMISSION ->
-         assert(mayBeLost || hasReturned || !hasDisks);
+         assert(mayBeLost || hasReturned);
          wipe(q)
       :: else
       fi
@@ -458,13 +460,13 @@ proctype Pair(byte n, peer, third) {
   :: d_step { mayPromote(n, peer, peer) -> promote(n, peer, peer) }
   :: d_step { mayPromote(n, peer, third) -> promote(n, peer, third) }
   :: d_step { confirm(n, peer) }
-  :: d_step { n == peer && mayFound(n) && (hasDisks || foundings < 2) -> found(n) }
+  :: d_step { n == peer && mayFound(n) -> found(n) }
   :: d_step { n == peer && mayRelease(n) -> release(n) }
   :: d_step { n == peer && !isFree(n) -> crash(n) }
   :: d_step { n == peer && faults < FAULTS && !isUnmounted && (foundings || !isFree(n)) -> loseDisk(n) }
-  :: d_step { n == peer && hasDisks && faults < FAULTS && !isUnmounted && disk[shelf(n)].id -> returnDisk(n) }
-  :: d_step { n == peer && hasDisks && faults < FAULTS && !isUnmounted && n > 0 && runs(n) -> obeyStaleInvite(n) }
-  :: d_step { n == 0 && peer == 0 && hasDisks && faults == isUnmounted && (faults || isComplete) -> mountLate() }
+  :: d_step { n == peer && faults < FAULTS && !isUnmounted && disk[shelf(n)].id -> returnDisk(n) }
+  :: d_step { n == peer && faults < FAULTS && !isUnmounted && n > 0 && runs(n) -> obeyStaleInvite(n) }
+  :: d_step { n == 0 && peer == 0 && faults == isUnmounted && (faults || isComplete) -> mountLate() }
   od
 }
 
@@ -476,10 +478,6 @@ inline reset() {
 }
 
 init {
-  if
-  :: hasDisks = true
-  :: hasDisks = false
-  fi;
   d_step { reset() }
   atomic {
     run Pair(0, 0, 1); run Pair(0, 1, 2); run Pair(0, 2, 1);

@@ -69,7 +69,7 @@ class MonitoringIT {
       throws Exception {
     var selectors = queries().stream().flatMap(query -> SELECTOR.matcher(query).results()).toList();
     var options = NodeOptions.loopback("a").withStore("memory");
-    var series = new ArrayList<>(scrape(options.withQuorum("a")));
+    var series = new ArrayList<>(scrape(options.withQuorum("a").withDataDirectory(folder)));
     series.addAll(scrape(options.withStore("jdbc:sqlite:" + folder.resolve("roster.db"))));
 
     assertThat(selectors)

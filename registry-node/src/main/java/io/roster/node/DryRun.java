@@ -24,6 +24,7 @@ import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
 import io.roster.node.internal.GossipSetup;
+import io.roster.node.internal.VoterDirectory;
 import io.roster.worker.RosterModule;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,6 +53,7 @@ record DryRun(NodeOptions options, Preflight preflight) {
         Topic.CERTIFICATES,
         () -> options.security().certificates().ifPresent(Certificates::requireNode));
     options.dataDirectory().ifPresent(this::checkData);
+    preflight.check(Topic.DATA, () -> VoterDirectory.check(options, VoterDirectory.of(options)));
     checkStore();
     checkAddresses();
     preflight.check(Topic.NETWORK, () -> GossipSetup.metadata(options));

@@ -43,8 +43,8 @@ import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.RebalancingNode;
 import io.roster.node.internal.StopStack;
+import io.roster.node.internal.VoterDirectory;
 import io.roster.node.internal.arbiter.Arbiter;
-import io.roster.node.log.internal.file.DiskFolder;
 import io.roster.node.names.ForwardingNameStore;
 import io.roster.node.quorum.internal.Majority;
 import io.roster.node.raftregistry.internal.handover.Handover;
@@ -71,6 +71,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
   }
 
   RosterNode start() throws IOException, StoreException {
+    var logFolder = VoterDirectory.of(options);
+    VoterDirectory.check(options, logFolder);
     startJdkTimer();
     // With voters, Hazelcast may never be needed, and this check would load some of its classes.
     if (options.quorumVoters().isEmpty() || !NodeLibraries.hasTestedHazelcast()) {
@@ -121,7 +123,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             InstantSource.system(),
             new FleetStorage(
                 database, arbiter.partitions(), this::storeThread, Optional.of(marker)),
-            options.dataDirectory().map(it -> DiskFolder.ofNode(it, options.name().value())));
+            logFolder);
     var services = NodeServices.start(ports, modules, options, stops);
     gossipSetup.protect(services.quorum()::list);
     Handover handover = services.handover();

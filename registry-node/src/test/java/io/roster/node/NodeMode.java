@@ -2,6 +2,7 @@ package io.roster.node;
 
 import static org.awaitility.Awaitility.await;
 
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.RegistryService;
@@ -24,7 +25,7 @@ public enum NodeMode {
   /** The store is memory, unless {@code given} has another. */
   public RosterNode start(NodeOptions given, RosterModule... modules) throws NodeStartException {
     NodeOptions options = withSomeStore(given);
-    NodeOptions voter = options.withQuorum(options.name().value());
+    NodeOptions voter = TemporaryDisk.ifVoter(options.withQuorum(options.name().value()));
     return switch (this) {
       case DEFAULT -> RosterNode.start(options, modules);
       case VOTERS -> awaitLog(RosterNode.start(voter, modules));

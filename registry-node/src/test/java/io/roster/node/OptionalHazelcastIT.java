@@ -12,6 +12,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.net.client.RosterClient;
 import io.roster.node.admin.NodeView;
 import io.roster.node.cli.Main;
@@ -84,7 +85,9 @@ class OptionalHazelcastIT {
     // A JVM loads all classes of an AOT cache, whether or not it needs them.
     var environment =
         Map.of("JDK_JAVA_OPTIONS", "-XX:AOTMode=off -Xlog:class+load:file=" + classes);
-    String[] command = {"node", "--name=a", "--port=0", "--json", "--quorum=a"};
+    String[] command = {
+      "node", "--name=a", "--port=0", "--json", "--quorum=a", "--data-dir=" + root.resolve("data")
+    };
 
     try (var jvm = NodeJvm.start(root, environment, Main.class, command)) {
       String admin = jvm.ready().get("admin").getAsString();
@@ -177,7 +180,7 @@ class OptionalHazelcastIT {
 
   @Test
   void a_node_serves_names_while_hazelcast_cannot_start_and_runs_it_when_it_can() throws Exception {
-    RosterNode voter = start(FixedPorts.loopback("a").withQuorum("a"));
+    RosterNode voter = start(TemporaryDisk.ifVoter(FixedPorts.loopback("a").withQuorum("a")));
     awaitReady();
     int port = voter.arbiterAddress().getPort();
 

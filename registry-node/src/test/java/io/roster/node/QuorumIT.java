@@ -7,6 +7,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.signal.ExitReason;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.quorum.internal.Tenure;
@@ -65,7 +66,7 @@ class QuorumIT {
   private RosterNode start(String name, String... voters) throws NodeStartException {
     var seeds = nodes.stream().map(node -> HostPort.of(node.gossipAddress())).toList();
     var options = NodeOptions.loopback(name).withSeeds(seeds).withQuorum(voters);
-    var node = RosterNode.builder(options).start();
+    var node = RosterNode.builder(TemporaryDisk.ifVoter(options)).start();
     nodes.add(node);
     return node;
   }

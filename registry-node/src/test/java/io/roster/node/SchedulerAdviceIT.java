@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.internal.log.Loggers;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.net.client.RosterClient;
 import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.node.config.NodeOptions;
@@ -16,7 +17,8 @@ class SchedulerAdviceIT {
 
   @Test
   void only_a_node_advises_the_option_for_faster_messaging() throws Exception {
-    try (var node = RosterNode.start(NodeOptions.loopback("a").withQuorum("a"))) {
+    try (var node =
+        RosterNode.start(TemporaryDisk.ifVoter(NodeOptions.loopback("a").withQuorum("a")))) {
       String address = "127.0.0.1:" + node.linkAddress().getPort();
       Process child =
           new ChildJvm()
@@ -40,7 +42,7 @@ class SchedulerAdviceIT {
     public static void main(String[] args) throws Exception {
       RosterClient.connect(args[0]).close();
       Loggers.of(ClientThenNode.class).info("the client has closed");
-      RosterNode.start(NodeOptions.loopback("b").withQuorum("b")).close();
+      RosterNode.start(TemporaryDisk.ifVoter(NodeOptions.loopback("b").withQuorum("b"))).close();
       Loggers.flush();
       System.exit(0);
     }

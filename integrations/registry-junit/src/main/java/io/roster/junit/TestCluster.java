@@ -20,6 +20,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
+import io.roster.node.internal.VoterDirectory;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.internal.Majority;
@@ -271,6 +272,10 @@ public final class TestCluster implements AutoCloseable {
     if (voters.isEmpty()) {
       all.forEach(options -> startModules(startNode(options)));
     } else {
+      if (!all.stream().map(it -> it.name().value()).toList().containsAll(voters)) {
+        // Only after a declared first start does a majority go ahead without the other voters.
+        all.forEach(it -> diskOf(it.name()).markFirstStart());
+      }
       all.stream().map(this::startNode).toList().forEach(this::startModules);
     }
   }
@@ -281,6 +286,7 @@ public final class TestCluster implements AutoCloseable {
         "expected a name that none of %s has, got: %s",
         this,
         options.name());
+    VoterDirectory.check(options, Optional.of(diskOf(options.name())));
     usedNames.add(options.name());
     var setup = ModuleSetup.of(modules);
     var node =

@@ -1,6 +1,7 @@
 package io.roster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -179,12 +180,18 @@ class TurningTheQuorumOnTest {
     cluster.kill("last");
     String holder = open("a");
     var grant = (Granted) lock("a", holder, "job");
+    var last = new NodeName("last");
+    cluster.disks.remove(last);
     cluster.addNode(plain("last"));
     cluster.addNode(withVoters("d"));
     List<SimFolder> disks =
         Stream.of(unreadable.split(" ")).map(it -> cluster.disks.get(new NodeName(it))).toList();
 
-    cluster.restartAll(() -> disks.forEach(it -> it.failAfter(0)));
+    cluster.restartAll(
+        () -> {
+          cluster.disks.remove(last);
+          disks.forEach(it -> it.failAfter(0));
+        });
 
     var attempts = new ArrayList<CompletableFuture<Registration>>();
     var renewals = new ArrayList<CompletableFuture<RegistryReply>>();
@@ -206,14 +213,29 @@ class TurningTheQuorumOnTest {
 
   @Tag("slow")
   @Test
-  void only_a_full_stop_turns_it_off_and_the_old_log_brings_nothing_back() {
+  void a_node_with_a_log_refuses_to_start_without_the_option_and_keeps_its_log() {
     cluster.kill("last");
     String former = open("a");
     var grant = (Granted) lock("a", former, "job");
-    restartEach(TurningTheQuorumOnTest::plain);
-    assertThat(lock("b", former, "job")).isEqualTo(grant);
+    VOTERS.forEach(cluster::kill);
 
-    cluster.restartAll(() -> {});
+    assertThatThrownBy(() -> cluster.addNode(plain("c"))).hasMessageContaining("--quorum");
+
+    VOTERS.forEach(it -> cluster.addNode(withVoters(it)));
+    cluster.settle();
+    assertThat(lock("b", former, "job")).isEqualTo(grant);
+  }
+
+  @Tag("slow")
+  @Test
+  void a_full_stop_without_the_logs_turns_it_off_and_it_can_be_turned_on_again() {
+    cluster.kill("last");
+    String former = open("a");
+    VOTERS.forEach(cluster::kill);
+    cluster.disks.clear();
+
+    VOTERS.forEach(it -> cluster.addNode(plain(it)));
+    cluster.settle();
     String holder = open("a");
     var next = (Granted) lock("a", holder, "job");
     restartEach(TurningTheQuorumOnTest::withVoters);

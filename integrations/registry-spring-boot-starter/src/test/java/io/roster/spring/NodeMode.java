@@ -7,8 +7,10 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.RegistryService;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The three settings of the registry. With voters, the node is the only one, and waits seconds for
@@ -22,11 +24,10 @@ enum NodeMode {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   RosterNode start(NodeOptions options) throws NodeStartException {
-    NodeOptions voter = options.withQuorum(options.name().value());
     return switch (this) {
       case DEFAULT -> RosterNode.start(options);
-      case VOTERS -> awaitLog(RosterNode.start(voter));
-      case TURNED_ON -> awaitLog(startBesideNodeThatLeaves(voter));
+      case VOTERS -> awaitLog(RosterNode.start(voter(options)));
+      case TURNED_ON -> awaitLog(startBesideNodeThatLeaves(voter(options)));
     };
   }
 
@@ -34,6 +35,13 @@ enum NodeMode {
   NodeOptions beside(RosterNode first, NodeOptions options) {
     NodeOptions joining = options.withSeeds(List.of(HostPort.of(first.gossipAddress())));
     return this == DEFAULT ? joining : joining.withQuorum(first.id().name().value());
+  }
+
+  private static NodeOptions voter(NodeOptions options) {
+    Path folder = Path.of("target", "voters", UUID.randomUUID().toString());
+    return options
+        .withQuorum(options.name().value())
+        .withDataDirectory(options.dataDirectory().orElse(folder));
   }
 
   private static RosterNode startBesideNodeThatLeaves(NodeOptions voter) throws NodeStartException {

@@ -222,10 +222,11 @@ class RosterAutoConfigurationIT {
           roster.name=a roster.weight=heavy | option roster.weight: expected a whole number
           roster.name=a roster.port=70000 | option roster.port: expected 0 (any) to 65235
           roster.name=a roster.listen.bind=0.0.0.0 roster.listen.advertise=10.0.0.1 | secret
+          roster.name=a roster.port=0 roster.quorum.voters=a | option roster.data-dir: expected a directory
           roster.client.addresses=localhost | expected host:port
           roster.client.addresses=h:1 roster.cluster.cert=/x | got: roster.cluster.cert
           roster.client.addresses=h:1 roster.cluster.client-secret-file=/none | got: /none
-          roster.name=a roster.port=0 roster.cluster.seeds=127.0.0.1:1 roster.quorum.voters=a,b,c roster.ready-within=0s | ready within 0 s (roster.ready-within), got:
+          roster.name=a roster.port=0 roster.cluster.seeds=127.0.0.1:1 roster.quorum.voters=b,c,d roster.ready-within=0s | ready within 0 s (roster.ready-within), got:
           """)
   void a_wrong_configuration_fails_with_what_was_expected(String properties, String message) {
     runner

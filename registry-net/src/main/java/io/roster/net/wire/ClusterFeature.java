@@ -22,7 +22,10 @@ public enum ClusterFeature {
   FAILURE_CODES(10),
 
   /** Nodes without voters keep a majority list. */
-  MAJORITY_LIST(10);
+  MAJORITY_LIST(10),
+
+  /** The log grants a lease of over a minute only once all voters have recorded its length. */
+  LONG_LEASES(10);
 
   /** The version of the last release. Older nodes and clients are refused. */
   public static final int OLDEST = 9;

@@ -134,7 +134,7 @@ final class Training {
 
   private void runVoters() throws Exception {
     vote();
-    runNodeCommand("--quorum=e");
+    runNodeCommand("--quorum=e", "--data-dir=" + folder.resolve("e"));
   }
 
   private void runAll() throws Exception {

@@ -444,7 +444,8 @@ public final class NodeOptions {
 
   /**
    * Lets only the side of a split with a majority of these nodes own names and locks. Other nodes
-   * may join, but do not vote. Use the same voters on all nodes. None turns the quorum off.
+   * may join, but do not vote. Use the same voters on all nodes. Each voter needs {@link
+   * #withDataDirectory a data directory}.
    *
    * @param voters up to 15 node names; usually three or five
    */
@@ -467,10 +468,11 @@ public final class NodeOptions {
   }
 
   /**
-   * Refuses leases with a longer time to live. In return, voters that found a log grant nothing
-   * until any forgotten lease has run out. Use the same on all nodes.
+   * Refuses leases with a longer time to live. Voters then wait that long whenever they create a
+   * log, even at the first start, which could be the loss of all disks. Use the same on all nodes.
    *
-   * @param timeToLive from 15 s to 1 h; or zero, the default, for no wait at a first start
+   * @param timeToLive from 15 s to 1 h; or zero, the default, to wait only after lost logs, for the
+   *     longest lease that the cluster has granted
    */
   public NodeOptions withLongestLease(Duration timeToLive) {
     checkArgument(
@@ -661,7 +663,7 @@ public final class NodeOptions {
     return values.names;
   }
 
-  /** Empty if a starting voter does not wait for forgotten leases. */
+  /** Empty if the voters learn it from the leases that they grant. */
   public Optional<Duration> longestLease() {
     return Optional.of(values.longestLease).filter(Duration::isPositive);
   }

@@ -57,7 +57,7 @@ class DoctorTest {
           """)
   void only_a_log_that_costs_a_vote_fails_a_check(
       LogStatus.Role role, String trouble, boolean lacksDirectory, boolean ok, String detail) {
-    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory, false);
+    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory, false, 0);
     var status =
         LogStatuses.of(
             Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty(), false);
@@ -76,7 +76,7 @@ class DoctorTest {
     "VOTING, they see no majority for any state"
   })
   void a_voter_whose_state_differs_fails_a_check(LogStatus.Role role, String detail) {
-    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, "", false, true);
+    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, "", false, true, 0);
     var status =
         LogStatuses.of(
             Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty(), false);

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.core.identity.Pid;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
@@ -122,7 +123,9 @@ class ClientRegistryIT {
   void a_client_leaves_a_node_without_the_quorum_instead_of_believing_it() throws Exception {
     var healthy = start("a", "*");
     try (var cutOff =
-        RosterNode.builder(NodeOptions.loopback("x").withQuorum("x", "y", "z").withClientOwns("*"))
+        RosterNode.builder(
+                TemporaryDisk.ifVoter(
+                    NodeOptions.loopback("x").withQuorum("x", "y", "z").withClientOwns("*")))
             .start()) {
       var alone = connect(cutOff);
       assertThat(alone.whereis("greeter", Duration.ofSeconds(1)))

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
@@ -83,7 +84,7 @@ public enum Mode {
    */
   RosterNode startFirst(NodeOptions given, RosterModule... modules) throws NodeStartException {
     NodeOptions options = withSomeStore(given);
-    NodeOptions voter = options.withQuorum(options.name().value());
+    NodeOptions voter = TemporaryDisk.ifVoter(options.withQuorum(options.name().value()));
     return switch (this) {
       case DEFAULT -> RosterNode.start(options, modules);
       case VOTERS -> awaitLog(RosterNode.start(voter, modules));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.net.client.Lease;
 import io.roster.node.NodeModule;
 import io.roster.node.NodeStartException;
@@ -111,11 +112,11 @@ class StartingNodeIT {
 
   @Test
   void a_registration_in_the_start_of_a_module_waits_for_the_quorum() throws Exception {
-    var a = new FutureTask<>(() -> start(voter("a"), registering));
+    var a = new FutureTask<>(() -> start(TemporaryDisk.ifVoter(voter("a")), registering));
     Thread.startVirtualThread(a);
     var seed = HostPort.of(first.get().gossipAddress());
 
-    start(voter("b").withSeeds(List.of(seed)), registering);
+    start(TemporaryDisk.ifVoter(voter("b").withSeeds(List.of(seed))), registering);
 
     assertThat(a).succeedsWithin(TIMEOUT);
     assertThat(results).hasSize(2).hasOnlyElementsOfType(Registration.Registered.class);

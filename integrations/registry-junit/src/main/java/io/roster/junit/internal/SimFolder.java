@@ -1,9 +1,11 @@
 package io.roster.junit.internal;
 
+import io.roster.node.log.internal.file.FirstStartMark;
 import io.roster.node.log.internal.file.LogFolder;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,6 +48,17 @@ public final class SimFolder implements LogFolder {
   /** Counts the syncs of files and of the folder. */
   public synchronized long syncs() {
     return syncs;
+  }
+
+  /** Declares that the cluster is new, as an operator does before its first start. */
+  public SimFolder markFirstStart() {
+    try {
+      FirstStartMark.put(this);
+      sync();
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** A snapshot of the disk, as a backup or a cloned machine has it. */

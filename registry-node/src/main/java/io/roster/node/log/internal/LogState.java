@@ -45,6 +45,14 @@ public interface LogState {
    */
   long dueNanos();
 
+  /**
+   * How long the promises that the state has recorded can outlast the log. Each voter reports it,
+   * so that a node can hold back a longer promise until a founding from any copy would wait for it.
+   */
+  default long graceNanos() {
+    return 0;
+  }
+
   /** For operators: why the state refuses commands for now, and for how long. */
   default Optional<String> refusal() {
     return Optional.empty();

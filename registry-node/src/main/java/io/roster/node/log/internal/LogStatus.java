@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The voters as one node sees them.
@@ -44,6 +45,7 @@ public record LogStatus(
    * @param lag the number of committed entries that it lacks, or zero without a leader
    * @param trouble what is wrong with its disk or its log, or empty
    * @param differs whether its state differs from the majority's, or from another's without one
+   * @param graceNanos the {@link LogState#graceNanos} of its copy, or zero if that is unknown
    */
   public record Seat(
       NodeName name,
@@ -51,7 +53,8 @@ public record LogStatus(
       long lag,
       String trouble,
       boolean lacksDirectory,
-      boolean differs) {}
+      boolean differs,
+      long graceNanos) {}
 
   public boolean isUsed() {
     return copies.containsValue(true);
@@ -62,9 +65,13 @@ public record LogStatus(
     return !isUsed() && 2 * copies.size() > voters.size();
   }
 
-  /** The absent or troubled voters, while there is no leader. */
+  /**
+   * The absent or troubled voters, while there is no leader. If only a founding can help, it also
+   * waits for the wished ones.
+   */
   public List<NodeName> waitingFor() {
-    return voters.stream()
+    boolean needsFounding = 2 * count(Role.JOINING) >= voters.size();
+    return Stream.concat(voters.stream(), newcomers.stream().filter(_ -> needsFounding))
         .filter(it -> leader.isEmpty() && (it.role == Role.ABSENT || !it.trouble.isEmpty()))
         .map(Seat::name)
         .toList();
@@ -74,9 +81,15 @@ public record LogStatus(
    * What an operator can do about {@link #waitingFor}, as a sentence to append. It may be empty.
    */
   public String remedy() {
-    return leader.isEmpty() && voters.stream().anyMatch(it -> it.role == Role.ABSENT)
-        ? ". Start the absent voters. If one is lost for good, start an empty node with its name"
-        : "";
+    if (leader.isPresent() || count(Role.ABSENT) == 0) {
+      return "";
+    }
+    return (count(Role.VOTING) == 0 ? ". A new log needs all voters" : "")
+        + ". Start the absent voters. If one is lost for good, start an empty node with its name";
+  }
+
+  private long count(Role role) {
+    return voters.stream().filter(it -> it.role == role).count();
   }
 
   /** Whether some voter has trouble, and the present ones without any are no majority. */

@@ -14,11 +14,15 @@ import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.LeaseReplies;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.Drain;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.EndLease;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.MoveLease;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.OpenLease;
+import io.roster.node.raftregistry.internal.format.RegistryDecision;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Done;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.Refused;
+import io.roster.node.raftregistry.internal.format.RegistryDecision.TooEarly;
 import io.roster.node.raftregistry.internal.format.RegistryDecision.Unknown;
 import io.roster.node.raftregistry.internal.state.RegistryData.LiveLease;
 import io.roster.node.raftregistry.internal.state.RegistryData.NodeTenure;
@@ -76,23 +80,60 @@ final class LeaseHomes {
       return;
     }
     var command = new OpenLease(key, request.ttlNanos(), request.origin(), pid.get());
-    parts
-        .queue()
-        .submit(
-            command,
-            decision -> {
-              if (decision instanceof Done) {
-                stopUnlessHome(key);
-                reply.accept(new RegistryReply.Opened(request.id(), pid.get()));
-              } else {
-                // If it is applied later, nobody has its id, so it expires without any effect.
-                stop(key, ExitReason.shutdown());
-                reply.accept(
-                    decision instanceof Unknown(String cause)
-                        ? LeaseReplies.unavailable(cause)
-                        : RaftLeases.replyOf(decision));
-              }
-            });
+    submit(
+        command,
+        parts.queue().usualDeadline(),
+        decision -> {
+          if (decision instanceof Done) {
+            stopUnlessHome(key);
+            reply.accept(new RegistryReply.Opened(request.id(), pid.get()));
+          } else {
+            // If it is applied later, nobody has its id, so it expires without any effect.
+            stop(key, ExitReason.shutdown());
+            reply.accept(
+                decision instanceof Unknown(String cause)
+                    ? LeaseReplies.unavailable(cause)
+                    : RaftLeases.replyOf(decision));
+          }
+        });
+  }
+
+  private void submit(OpenLease command, long deadline, Consumer<RegistryDecision> then) {
+    Consumer<RegistryDecision> decided =
+        decision -> {
+          if (decision instanceof TooEarly(String rule) && !command.isCovered()) {
+            repeatWhenCovered(command, rule, deadline, then);
+          } else {
+            then.accept(decision);
+          }
+        };
+    parts.queue().submit(command, deadline, false, decided);
+  }
+
+  /**
+   * The log has recorded the length of the lease. Any one copy may survive, so all must have it.
+   */
+  private void repeatWhenCovered(
+      OpenLease command, String rule, long deadline, Consumer<RegistryDecision> then) {
+    var lacking =
+        parts.log().status().voters().stream()
+            .filter(it -> it.graceNanos() < command.ttlNanos())
+            .map(LogStatus.Seat::name)
+            .toList();
+    if (isLeaving || !running.containsKey(command.key())) {
+      then.accept(new Refused("the node is leaving, or has lost the quorum"));
+    } else if (lacking.isEmpty()) {
+      submit(command.covered(), deadline, then);
+    } else if (parts.thread().nowNanos() < deadline) {
+      parts
+          .thread()
+          .after(TenureQueue.RETRY, () -> repeatWhenCovered(command, rule, deadline, then));
+    } else {
+      then.accept(
+          new TooEarly(
+              "%s, and waits for %s. Start them, or choose a shorter time"
+                  .formatted(rule, lacking)));
+    }
   }
 
   private Optional<Pid> start(LeaseKey key) {

@@ -197,7 +197,8 @@ class FindingsTest {
   void a_fault_of_the_log_has_a_short_headline_and_its_reason_below(
       String refusal, String level, String headline) {
     var seat =
-        new LogStatus.Seat(new NodeName("b"), LogStatus.Role.JOINING, 0, "damaged", false, false);
+        new LogStatus.Seat(
+            new NodeName("b"), LogStatus.Role.JOINING, 0, "damaged", false, false, 0);
     var log =
         LogStatuses.of(
             Optional.of(new NodeName("a")),

@@ -16,6 +16,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
@@ -481,7 +482,7 @@ class HttpRegistryIT {
 
   @Test
   void a_voter_answers_a_consistent_lookup() throws Exception {
-    try (var voter = RosterNode.start(options("v").withQuorum("v"))) {
+    try (var voter = RosterNode.start(TemporaryDisk.ifVoter(options("v").withQuorum("v")))) {
       var reader =
           new PortUser(
               client, "http://" + HostPort.of(voter.httpAddress().orElseThrow()), user.headers());

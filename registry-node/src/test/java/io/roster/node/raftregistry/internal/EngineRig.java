@@ -147,7 +147,8 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public LogStatus status() {
-    var seat = new LogStatus.Seat(parts.self().name(), LogStatus.Role.VOTING, 0, "", false, false);
+    var seat =
+        new LogStatus.Seat(parts.self().name(), LogStatus.Role.VOTING, 0, "", false, false, 0);
     return LogStatuses.of(Optional.empty(), List.of(seat), Map.of(), Optional.empty(), false);
   }
 

@@ -127,7 +127,7 @@ class LogVersionTest {
   }
 
   private static LogStatus status(Role role, boolean isUsed) {
-    var seat = new LogStatus.Seat(VOTER, role, 0, "", false, false);
+    var seat = new LogStatus.Seat(VOTER, role, 0, "", false, false, 0);
     return LogStatuses.of(
         Optional.of(VOTER), List.of(seat), Map.of(VOTER, isUsed), Optional.empty(), false);
   }

@@ -57,7 +57,7 @@ class NginxIT {
     var loopback = InetAddress.ofLiteral("127.0.0.1");
     var a = RosterNode.start(NodeOptions.loopback("a").withHttp(loopback, 10 * PORTS + 1, tokens));
     running.register(a::close);
-    var cutOff = NodeOptions.loopback("b").withQuorum("b", "c", "d");
+    var cutOff = NodeOptions.loopback("b").withQuorum("b", "c", "d").withDataDirectory(folder);
     var b = RosterNode.builder(cutOff.withHttp(loopback, 10 * PORTS + 2, tokens)).start();
     running.register(b::close);
     Files.writeString(

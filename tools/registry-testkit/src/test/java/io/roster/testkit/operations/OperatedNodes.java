@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Lists;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
@@ -94,7 +95,8 @@ final class OperatedNodes implements AutoCloseable {
   RosterNode launch(NodeOptions options, RosterModule... more) throws NodeStartException {
     var builder =
         RosterNode.builder(
-            timeouts.apply(options.hasStore() ? options : options.withStore("memory")));
+            TemporaryDisk.ifVoter(
+                timeouts.apply(options.hasStore() ? options : options.withStore("memory"))));
     Stream.of(more).forEach(builder::module);
     var node =
         builder

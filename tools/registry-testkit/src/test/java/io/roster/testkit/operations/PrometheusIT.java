@@ -8,6 +8,7 @@ import com.google.common.base.Stopwatch;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.http.internal.HttpToken.Verb;
@@ -60,7 +61,8 @@ class PrometheusIT {
     Path tokens = issueToken(folder);
     var a = nodes.launch(voter("a").withHttp(InetAddress.getLoopbackAddress(), 0, tokens));
     var seed = HostPort.of(a.gossipAddress());
-    var b = nodes.launch(voter("b", seed));
+    NodeOptions ofB = TemporaryDisk.ifVoter(voter("b", seed));
+    var b = nodes.launch(ofB);
     String address = HostPort.of(a.adminAddress()).toString();
     start(folder, HostPort.of(a.httpAddress().orElseThrow()));
 
@@ -87,7 +89,7 @@ class PrometheusIT {
     assertThat(services(false)).containsExactly("web");
 
     var outage = Stopwatch.createStarted();
-    var _ = nodes.launch(voter("b", seed));
+    var _ = nodes.launch(ofB);
     var _ = a.announce("services/late", Map.of("address", address));
     awaitScraped("late", "web");
     assertThat(outage.elapsed())

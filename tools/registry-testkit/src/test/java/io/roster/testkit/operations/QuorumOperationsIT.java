@@ -91,7 +91,6 @@ class QuorumOperationsIT {
             () -> {
               assertThat(run(a, "doctor"))
                   .containsPattern("spare voters +warn .* one more voter")
-                  .containsPattern("voter logs +warn .* no data directory on a, b")
                   .doesNotContain("exit 1");
               assertThat(get(a, "/health/ready")).contains("reaches 2 of 3 voters");
               assertThat(get(a, "/quorum")).contains("\"held\":true", "[\"a\",\"b\"]");
@@ -182,9 +181,7 @@ class QuorumOperationsIT {
     var a = nodes.launch(A.withDataDirectory(folder));
     Function<String, NodeOptions> voter =
         name ->
-            NodeOptions.loopback(name, HostPort.of(a.gossipAddress()))
-                .withQuorum("a", "b", "c")
-                .withDataDirectory(folder);
+            NodeOptions.loopback(name, HostPort.of(a.gossipAddress())).withQuorum("a", "b", "c");
     var b = nodes.launch(voter.apply("b"));
     String outage = "the voters have no leader, and wait for a, c";
 
@@ -357,7 +354,13 @@ class QuorumOperationsIT {
   @Test
   void a_node_that_waits_for_the_quorum_outlasts_its_limit_for_readiness(@TempDir Path folder)
       throws Exception {
-    var flags = List.of("--port=0", "--quorum=a,b,c", "--wait-for-quorum", "--ready-within=1");
+    var flags =
+        List.of(
+            "--port=0",
+            "--quorum=a,b,c",
+            "--wait-for-quorum",
+            "--ready-within=1",
+            "--data-dir=" + folder);
     try (var jvms = JvmCluster.open(folder, ReadyLine::is)) {
       var a = jvms.start(JvmLaunch.node("a", flags));
 

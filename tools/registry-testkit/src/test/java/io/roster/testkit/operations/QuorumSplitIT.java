@@ -4,6 +4,7 @@ import static io.roster.testkit.operations.OperatedNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.server.CallResult;
+import io.roster.junit.internal.TemporaryDisk;
 import io.roster.node.RosterNode;
 import io.roster.node.config.OptionsReader;
 import io.roster.testkit.cluster.JvmCluster;
@@ -111,7 +112,8 @@ class QuorumSplitIT {
               "roster.quorum.voters",
               List.of("a", "b", "c"));
       var options = OptionsReader.layered(Path.of(""), Map.of(), values).node();
-      var node = RosterNode.start(options.withStore("memory"), OperatedNodes.BUSY);
+      var node =
+          RosterNode.start(TemporaryDisk.ifVoter(options.withStore("memory")), OperatedNodes.BUSY);
       for (int i = 0; i < COUNTERS; i++) {
         String id = String.valueOf(i);
         Thread.ofPlatform().daemon(false).start(() -> keepCalling(node, id));

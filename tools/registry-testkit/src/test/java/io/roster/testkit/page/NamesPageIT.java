@@ -95,7 +95,8 @@ class NamesPageIT {
 
   @Test
   void the_page_shows_the_leader_and_the_lag_of_each_voter(@TempDir Path folder) throws Exception {
-    var options = NodeOptions.loopback("a").withQuorum("a").withAdminToken(TOKEN);
+    var options =
+        NodeOptions.loopback("a").withQuorum("a").withDataDirectory(folder).withAdminToken(TOKEN);
     try (var node = RosterNode.start(options);
         var playwright = Chromium.playwright()) {
       Page page = Chromium.open(playwright, folder, List.of("chromium"));

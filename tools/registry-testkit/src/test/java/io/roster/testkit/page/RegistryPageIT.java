@@ -62,11 +62,17 @@ class RegistryPageIT {
 
   @Test
   void a_node_without_the_quorum_marks_what_it_cannot_know(@TempDir Path folder) throws Exception {
-    var options = NodeOptions.loopback("a").withAdminToken(TOKEN).withQuorum("a", "b");
+    var options =
+        NodeOptions.loopback("a")
+            .withAdminToken(TOKEN)
+            .withQuorum("a", "b")
+            .withDataDirectory(folder);
     try (var a = RosterNode.builder(options).start();
         var b =
             RosterNode.start(
-                NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withQuorum("a", "b"));
+                NodeOptions.loopback("b", HostPort.of(a.gossipAddress()))
+                    .withQuorum("a", "b")
+                    .withDataDirectory(folder));
         var playwright = Chromium.playwright()) {
       var _ =
           b.elect("scheduler", Map.of(), Duration.ofHours(1), _ -> new CountDownLatch(1).await());

@@ -39,7 +39,7 @@ final class LanSim extends SimCluster {
   private final Map<InetSocketAddress, LanHost> byAddress = new HashMap<>();
 
   LanSim(Simulation simulation, int size, int voters, ProtocolLimits limits) {
-    super(simulation, size, _ -> voters, limits, true);
+    super(simulation, size, _ -> voters, limits);
     var members =
         nodes.stream()
             .map(

@@ -17,7 +17,6 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.testkit.sim.Simulation;
@@ -241,16 +240,18 @@ class LeaseFailoverTest {
     assertThat(holder.whyLost).contains("it lost " + NAME, "cut-off node");
   }
 
-  @ParameterizedTest(name = "with disks: {0}")
+  @ParameterizedTest(name = "with their disks: {0}")
   @ValueSource(booleans = {false, true})
-  void a_token_grows_across_a_stop_of_all_nodes(boolean hasDisks) {
-    cluster = new QuorumSim(simulation, 3, _ -> 3, ProtocolLimits.USUAL, hasDisks);
+  void a_token_grows_across_a_stop_of_all_nodes(boolean keepDisks) {
+    cluster = new QuorumSim(simulation, 3, _ -> 3);
+    cluster.hasSkew = keepDisks;
+    List.of(0, 1, 2).forEach(cluster::wipe);
     simulation.runFor(Duration.ofSeconds(11));
     open(0, "before");
     var before = (Granted) ask(0, acquire("before", 0, 0));
 
     assertThat(ask(0, new Revoke("before"))).isEqualTo(new Done());
-    List.of(0, 1, 2).forEach(cluster::restart);
+    List.of(0, 1, 2).forEach(keepDisks ? cluster::restart : cluster::wipe);
     simulation.runFor(Duration.ofSeconds(20));
 
     open(1, "after");

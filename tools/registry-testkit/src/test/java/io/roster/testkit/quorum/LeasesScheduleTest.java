@@ -133,7 +133,7 @@ class LeasesScheduleTest {
     var kinds = List.of(Fault.values());
     return FaultSchedule.random(
         new SplittableRandom(seed),
-        hasDisks(seed) ? kinds : kinds.subList(0, kinds.indexOf(Fault.STALL_VOTER)),
+        shape(seed).voters > 0 ? kinds : kinds.subList(0, kinds.indexOf(Fault.STALL_VOTER)),
         Duration.ofSeconds(20),
         Duration.ofSeconds(5),
         Duration.ofMillis(FAULT_MILLIS_MAX));
@@ -142,13 +142,13 @@ class LeasesScheduleTest {
   private static void runTogether(Simulation simulation, FaultSchedule<Fault> schedule) {
     var run = new Run(simulation, schedule);
     run.checker.isExclusive = run.shape.voters > 0;
-    // Without disks, only a minority stops, and returns when it reaches the rest.
+    // Without voters, only a minority stops, and returns when it reaches the rest.
     var restarts = new ArrayList<Runnable>();
 
     schedule.run(
         simulation,
         fault -> {
-          if (run.cluster.hasDisks
+          if (run.shape.voters > 0
               || (fault.kind() != Fault.CRASH && fault.kind() != Fault.LEAVE)) {
             return run.inject(fault);
           }
@@ -167,10 +167,6 @@ class LeasesScheduleTest {
     return SHAPES.get(Math.floorMod(seed, SHAPES.size()));
   }
 
-  private static boolean hasDisks(long seed) {
-    return shape(seed).voters > 0 && seed % 7 != 0;
-  }
-
   private static final class Run {
     final Shape shape;
     final QuorumSim cluster;
@@ -185,12 +181,7 @@ class LeasesScheduleTest {
       long seed = simulation.seed();
       shape = shape(seed);
       cluster =
-          new QuorumSim(
-              simulation,
-              shape.nodes,
-              _ -> shape.voters,
-              SimCluster.limitsOf(seed),
-              hasDisks(seed));
+          new QuorumSim(simulation, shape.nodes, _ -> shape.voters, SimCluster.limitsOf(seed));
       cluster.failOnLoggedExceptions();
       cluster.isStoreShared = true;
       checker = new LeaseChecker(cluster);

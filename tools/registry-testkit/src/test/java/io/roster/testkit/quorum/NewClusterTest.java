@@ -9,8 +9,6 @@ import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.Simulation;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,7 +34,7 @@ class NewClusterTest {
   void marked_voters_grant_as_soon_as_they_have_met(long seed) {
     simulation = new Simulation(seed);
     cluster = new QuorumSim(simulation, 4, _ -> 3);
-    VOTERS.forEach(it -> start(it, marked(new SimFolder())));
+    VOTERS.forEach(it -> start(it, new SimFolder().markFirstStart()));
 
     for (int voter : VOTERS) {
       own(voter, new ProcessName("of" + voter));
@@ -47,7 +45,7 @@ class NewClusterTest {
 
   @Test
   void voters_that_have_all_lost_their_disks_wait_for_an_owner_that_they_cannot_reach() {
-    VOTERS.forEach(it -> start(it, marked(new SimFolder())));
+    VOTERS.forEach(it -> start(it, new SimFolder().markFirstStart()));
     Candidate first = own(OUTSIDER, NAME);
     var _ = cluster.isolate(OUTSIDER);
 
@@ -60,7 +58,7 @@ class NewClusterTest {
 
   @Test
   void a_mark_is_gone_even_if_the_power_fails_before_the_log_is_created() {
-    var disks = VOTERS.stream().map(_ -> marked(new SimFolder())).toList();
+    var disks = VOTERS.stream().map(_ -> new SimFolder().markFirstStart()).toList();
     VOTERS.forEach(it -> start(it, disks.get(it)));
 
     for (int voter : VOTERS) {
@@ -74,7 +72,7 @@ class NewClusterTest {
   @Test
   void a_mark_that_cannot_be_deleted_does_not_count() {
     for (int voter : VOTERS) {
-      var disk = marked(new SimFolder());
+      var disk = new SimFolder().markFirstStart();
       disk.failAfter(0);
       start(voter, disk);
       disk.failAfter(Long.MAX_VALUE);
@@ -85,20 +83,20 @@ class NewClusterTest {
 
   @Test
   void a_mark_that_is_put_back_beside_a_log_does_not_count() {
-    VOTERS.forEach(it -> start(it, marked(new SimFolder())));
+    VOTERS.forEach(it -> start(it, new SimFolder().markFirstStart()));
     own(0, NAME);
 
-    VOTERS.forEach(it -> start(it, marked(cluster.nodes.get(it).disk)));
+    VOTERS.forEach(it -> start(it, cluster.nodes.get(it).disk.markFirstStart()));
 
     assertThat(timeUntilAnyVoterHolds()).isGreaterThan(SILENCE);
   }
 
   @Test
   void a_mark_that_is_put_back_on_a_new_disk_does_not_count_beside_running_voters() {
-    VOTERS.forEach(it -> start(it, marked(new SimFolder())));
+    VOTERS.forEach(it -> start(it, new SimFolder().markFirstStart()));
     own(0, NAME);
 
-    start(2, marked(new SimFolder()));
+    start(2, new SimFolder().markFirstStart());
 
     assertThat(timeUntilHolds(List.of(2))).isGreaterThan(SILENCE);
   }
@@ -107,23 +105,13 @@ class NewClusterTest {
   void two_marked_voters_stay_silent_without_the_third_which_may_know_an_owner() {
     cluster.crash(2);
 
-    List.of(0, 1).forEach(it -> start(it, marked(new SimFolder())));
+    List.of(0, 1).forEach(it -> start(it, new SimFolder().markFirstStart()));
 
     assertThat(timeUntilAnyVoterHolds()).isGreaterThan(SILENCE);
   }
 
   private void start(int voter, SimFolder disk) {
     cluster.restart(voter, cluster.nodes.get(voter).voters, disk);
-  }
-
-  private static SimFolder marked(SimFolder disk) {
-    try {
-      disk.open(FirstStartMark.NAME).close();
-      disk.sync();
-      return disk;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private Duration timeUntilAnyVoterHolds() {

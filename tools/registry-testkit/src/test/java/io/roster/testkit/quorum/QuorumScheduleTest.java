@@ -3,7 +3,6 @@ package io.roster.testkit.quorum;
 import static com.google.common.collect.ImmutableSet.toImmutableSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -93,8 +91,7 @@ class QuorumScheduleTest {
             simulation,
             shape.sides.size(),
             _ -> shape.voters,
-            SimCluster.limitsOf(simulation.seed()),
-            /* hasDisks= */ simulation.seed() % 5 != 0);
+            SimCluster.limitsOf(simulation.seed()));
     cluster.failOnLoggedExceptions();
     setUp.accept(cluster);
     simulation.runUntil(
@@ -115,23 +112,7 @@ class QuorumScheduleTest {
 
     schedule.run(simulation, fault -> inject(cluster, shape, fault));
 
-    if (shape.isAdding && !cluster.hasDisks) {
-      checkFinishedChange(cluster);
-    } else {
-      checkLastSplit(cluster, shape);
-    }
-  }
-
-  /** The faults may have erased the log, and only voters that name the same voters found one. */
-  private static void checkFinishedChange(QuorumSim cluster) {
-    Set<NodeName> all = cluster.nodes.getLast().voters;
-    for (int node = 0; node < cluster.nodes.size(); node++) {
-      if (!cluster.nodes.get(node).voters.equals(all)) {
-        cluster.restart(node, all);
-        cluster.simulation.runFor(Duration.ofSeconds(6));
-      }
-    }
-    NAMES.forEach(name -> takeOver(cluster, cluster.nodes, name));
+    checkLastSplit(cluster, shape);
   }
 
   private static ProcessName oneOfMany(QuorumSim cluster) {
@@ -222,16 +203,9 @@ class QuorumScheduleTest {
   private static void checkLastSplit(QuorumSim cluster, Shape shape) {
     var simulation = cluster.simulation;
     var sides = shuffled(shape, simulation.seed());
-    Runnable heal = cluster.split(sides);
+    var _ = cluster.split(sides);
     var deciding = cluster.nodes.stream().filter(node -> hasMajority(node, shape, sides)).toList();
     simulation.runFor(Duration.ofSeconds(4));
-    if (deciding.stream().anyMatch(it -> awaitsChairBeyond(it, deciding))) {
-      heal.run();
-      takeOver(cluster, deciding, NAMES.getFirst());
-      simulation.runFor(Duration.ofSeconds(4));
-      var _ = cluster.split(sides);
-      simulation.runFor(Duration.ofSeconds(4));
-    }
     simulation.runUntil(
         "in agreement about the voters",
         RECOVERY_MAX,
@@ -255,14 +229,6 @@ class QuorumScheduleTest {
         assertThat(refused.outcome).isInstanceOf(Registration.Refused.class);
       }
     }
-  }
-
-  /** Limit C of {@code founding.pml}: the split has interrupted a founding. */
-  private static boolean awaitsChairBeyond(SimQuorumNode node, List<SimQuorumNode> side) {
-    return node.log
-        .flatMap(SimLog::awaitedChair)
-        .filter(chair -> side.stream().noneMatch(it -> it.id.name().equals(chair)))
-        .isPresent();
   }
 
   private static boolean hasMajority(SimQuorumNode node, Shape shape, List<Integer> sides) {

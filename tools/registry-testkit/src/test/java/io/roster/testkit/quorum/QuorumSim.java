@@ -47,16 +47,11 @@ final class QuorumSim extends SimCluster {
 
   /** {@code voters} gives the number of voters that each node is configured with. */
   QuorumSim(Simulation simulation, int size, IntUnaryOperator voters) {
-    this(simulation, size, voters, ProtocolLimits.USUAL, true);
+    this(simulation, size, voters, ProtocolLimits.USUAL);
   }
 
-  QuorumSim(
-      Simulation simulation,
-      int size,
-      IntUnaryOperator voters,
-      ProtocolLimits limits,
-      boolean hasDisks) {
-    super(simulation, size, voters, limits, hasDisks);
+  QuorumSim(Simulation simulation, int size, IntUnaryOperator voters, ProtocolLimits limits) {
+    super(simulation, size, voters, limits);
     routes = new Route[size][size];
     for (int i = 0; i < size; i++) {
 
@@ -74,6 +69,11 @@ final class QuorumSim extends SimCluster {
 
   void restart(int index) {
     restart(index, nodes.get(index).voters);
+  }
+
+  /** Restarts the node with an empty disk. */
+  void wipe(int index) {
+    restart(index, nodes.get(index).voters, new SimFolder());
   }
 
   void restart(int index, Set<NodeName> voters) {

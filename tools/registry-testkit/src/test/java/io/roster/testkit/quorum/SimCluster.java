@@ -34,7 +34,6 @@ abstract class SimCluster {
   final Simulation simulation;
   final RandomGenerator random;
   final ProtocolLimits limits;
-  final boolean hasDisks;
   final Owners owners = new Owners();
 
   /** The latest incarnation of each node, including crashed ones. */
@@ -42,6 +41,9 @@ abstract class SimCluster {
 
   /** The voters whose digests are wrong. Without one, different digests fail the run. */
   final List<NodeId> diverging = new ArrayList<>();
+
+  /** Whether the wall clocks of the voters that start from now on differ by up to twelve days. */
+  boolean hasSkew = true;
 
   /** The option of the nodes that start from now on. */
   Optional<Duration> longestLease = Optional.empty();
@@ -57,13 +59,7 @@ abstract class SimCluster {
   BiConsumer<SimQuorumNode, NamesEffect> onEffect = (_, _) -> {};
 
   /** {@code voters} gives the number of voters that each node is configured with. */
-  SimCluster(
-      Simulation simulation,
-      int size,
-      IntUnaryOperator voters,
-      ProtocolLimits limits,
-      boolean hasDisks) {
-    this.hasDisks = hasDisks;
+  SimCluster(Simulation simulation, int size, IntUnaryOperator voters, ProtocolLimits limits) {
     this.simulation = simulation;
     this.limits = limits;
     random = simulation.fork();

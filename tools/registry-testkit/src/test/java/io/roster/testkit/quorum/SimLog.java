@@ -10,13 +10,10 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
-import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.host.LogPart;
-import io.roster.node.log.internal.message.LogMessage.Pledge;
 import io.roster.node.log.internal.voter.VoterContext;
-import io.roster.node.log.wire.LogCodec;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.raftregistry.internal.RaftRegistry;
@@ -44,8 +41,6 @@ final class SimLog implements Transport {
   private final List<LinkListener> listeners = new ArrayList<>();
   private final FrameListener frames;
   private @Nullable LogPart part;
-  private Optional<NodeName> chair = Optional.empty();
-  private long pledgedNanos;
 
   SimLog(SimCluster cluster, SimQuorumNode node, NameEngine.Ports ports, Scheduler voterThread) {
     this.cluster = cluster;
@@ -57,7 +52,7 @@ final class SimLog implements Transport {
             node.id,
             "sim",
             List.copyOf(node.voters),
-            Optional.of(folder).filter(_ -> cluster.hasDisks),
+            Optional.of(folder),
             () ->
                 new WatchedState(
                     new RegistryState(longestLease),
@@ -66,7 +61,7 @@ final class SimLog implements Transport {
             voterThread,
             cluster.simulation.fork(),
             cluster.limits.of(1 << 15, 30),
-            RegistryState.waitForForgottenLeases(longestLease),
+            RegistryState.waitForSuccessor(longestLease),
             () -> false);
     var setup =
         new RaftRegistry.Setup(
@@ -81,20 +76,6 @@ final class SimLog implements Transport {
 
   LogPart part() {
     return requireNonNull(part);
-  }
-
-  /** The voter to which this one has sent a pledge in the last second. Empty with disks. */
-  Optional<NodeName> awaitedChair() {
-    return chair.filter(
-        _ -> cluster.simulation.nowNanos() - pledgedNanos < 1_000 * SimCluster.MILLI);
-  }
-
-  private static boolean isPledge(Frame frame) {
-    try {
-      return LogCodec.decode(frame.payload()) instanceof Pledge;
-    } catch (WireException e) {
-      throw new AssertionError(e);
-    }
   }
 
   void setLink(NodeId peer, boolean isUp) {
@@ -125,10 +106,6 @@ final class SimLog implements Transport {
           () -> {
             throw new AssertionError(node.id + " sees voters whose digests differ");
           });
-    }
-    if (!cluster.hasDisks && isPledge(frame)) {
-      chair = Optional.of(peer);
-      pledgedNanos = cluster.simulation.nowNanos();
     }
     for (NodeId to : linked) {
       // A task goes on after a power cut in its sync.

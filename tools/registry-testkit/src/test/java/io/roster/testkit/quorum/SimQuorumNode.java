@@ -104,7 +104,7 @@ final class SimQuorumNode {
     double rate = 1 + 0.05 * cluster.random.nextInt(-1, 2);
     long origin = cluster.random.nextLong(-1L << 50, 1L << 50);
     // Only a founding relies on the wall clocks.
-    long skewMillis = cluster.hasDisks && !voters.isEmpty() ? cluster.random.nextLong(1L << 30) : 0;
+    long skewMillis = cluster.hasSkew && !voters.isEmpty() ? cluster.random.nextLong(1L << 30) : 0;
     clock = new HybridClock(() -> skewMillis + cluster.simulation.now().toMillis());
     quorumThread = startThread(rate, origin);
     namesThread = startThread(rate, origin);

@@ -2,17 +2,14 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
-import io.roster.node.names.internal.NamesInput;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -25,28 +22,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Voters restart, with their disks or without any. */
+/** Voters restart, with their disks or with empty ones. */
 class VoterRestartTest {
-  private static final Duration TTL = Duration.ofSeconds(100);
-
   private final Simulation simulation = new Simulation(1);
 
   @SuppressWarnings("NullAway.Init") // each test starts it
   private QuorumSim cluster;
 
+  private Duration ttl = Duration.ofSeconds(100);
   private int leases;
 
   @Test
-  void with_disks_a_grant_outlasts_the_restart_of_the_only_reachable_voter_that_has_it() {
-    start(3, true);
-    var _ = restartAfterGrant();
+  void a_grant_outlasts_the_restart_of_the_only_reachable_voter_that_has_it() {
+    start(3);
+    restartAfterGrant();
     assertThat(acquire(2)).isInstanceOf(Taken.class);
   }
 
   @ParameterizedTest(name = "orderly: {0}")
   @ValueSource(booleans = {false, true})
-  void with_disks_a_lease_outlasts_an_outage_of_all_voters_and_keeps_its_time(boolean isOrderly) {
-    start(3, true);
+  void a_lease_outlasts_an_outage_of_all_voters_and_keeps_its_time(boolean isOrderly) {
+    start(3);
     assertThat(acquire(0)).isInstanceOf(Granted.class);
     run(50);
     Runnable restart = isOrderly ? cluster.stop(cluster.nodes) : cluster.cutPower(cluster.nodes);
@@ -58,42 +54,53 @@ class VoterRestartTest {
     assertThat(acquire(1)).isInstanceOf(Granted.class);
   }
 
-  @Test
-  void with_a_longest_lease_a_forgotten_name_is_not_granted_until_its_holder_has_given_up() {
-    startStrictly(3);
-    var _ = restartAfterGrant();
+  @ParameterizedTest(name = "{0} s")
+  @ValueSource(ints = {60, 100})
+  void after_lost_logs_grants_wait_for_a_lease_that_the_surviving_copy_lacks(int seconds) {
+    ttl = Duration.ofSeconds(seconds);
+    start(3);
+    assertThat(open(0)).isInstanceOf(Opened.class);
+    run(seconds + 5);
+    Runnable reconnect = cluster.isolate(2);
+    run(10);
+    assertThat(acquire(0)).isInstanceOf(Granted.class);
 
-    for (int node : List.of(1, 2)) {
-      var process =
-          cluster.nodes.get(node).register(new ProcessName("leader"), new NamesInput.Mode.Unique());
-      assertThat(acquire(node)).isInstanceOf(Failed.class).asString().contains("longest-lease");
-      run(6);
-      assertThat(process.outcome).asString().contains("Refused", "longest-lease");
-    }
-    run(60);
-    assertThat(acquire(2)).isInstanceOf(Failed.class);
-    run(25);
+    List.of(0, 1).forEach(cluster::wipe);
+    reconnect.run();
+    run(seconds - 5);
+
+    assertThat(acquire(2)).asString().contains("forgotten leases");
+    run(seconds / 5 + 15);
     assertThat(acquire(2)).isInstanceOf(Granted.class);
   }
 
   @Test
-  @Tag("slow")
-  void the_voter_with_the_forgotten_grant_returns_to_the_new_log() {
-    startStrictly(3);
-    restartAfterGrant().run();
+  void the_first_lease_of_over_a_minute_needs_all_voters_and_later_ones_do_not() {
+    start(3);
+    cluster.crash(2);
     run(3);
-    assertThat(acquire(0)).asString().contains("longest-lease");
-    run(110);
-    assertThat(acquire(0)).isInstanceOf(Granted.class);
-    assertThat(acquire(2)).isInstanceOf(Taken.class);
+    assertThat(open(0)).asString().contains("over 60 s needs all voters once", "[c]");
+    ttl = Duration.ofSeconds(60);
+    assertThat(open(0)).isInstanceOf(Opened.class);
+
+    cluster.restart(2);
+    run(7);
+    ttl = Duration.ofHours(1);
+    assertThat(open(0)).isInstanceOf(Opened.class);
+
+    cluster.crash(2);
+    List.of(0, 1).forEach(cluster::restart);
+    run(7);
+    assertThat(open(1)).isInstanceOf(Opened.class);
   }
 
   @Test
   @Tag("slow")
-  void with_a_longest_lease_voters_that_restart_together_do_not_count_each_other() {
-    startStrictly(3);
+  void with_a_longest_lease_grants_wait_even_if_all_voters_have_lost_their_logs() {
+    start(3);
     assertThat(acquire(0)).isInstanceOf(Granted.class);
-    List.of(0, 1, 2).forEach(cluster::restart);
+    cluster.longestLease = Optional.of(ttl);
+    List.of(0, 1, 2).forEach(cluster::wipe);
     run(90);
 
     assertThat(acquire(0)).isInstanceOf(Failed.class);
@@ -102,9 +109,21 @@ class VoterRestartTest {
   }
 
   @Test
+  void two_empty_voters_grant_nothing_while_the_third_has_the_log() {
+    start(3);
+    assertThat(acquire(2)).isInstanceOf(Granted.class);
+    var _ = cluster.isolate(2);
+
+    List.of(0, 1).forEach(cluster::wipe);
+    run(30);
+
+    assertThat(acquire(0)).isInstanceOf(Failed.class);
+  }
+
+  @Test
   @Tag("slow")
   void a_rolling_restart_does_not_wait_even_with_one_of_five_voters_down() {
-    startStrictly(5);
+    start(5);
     assertThat(acquire(0)).isInstanceOf(Granted.class);
     cluster.crash(4);
 
@@ -115,55 +134,39 @@ class VoterRestartTest {
     }
   }
 
-  @Test
-  void by_default_two_of_three_voters_serve_after_their_first_start_and_after_a_restart() {
-    cluster = new QuorumSim(simulation, 3, _ -> 3);
-    cluster.crash(0);
-    run(7);
-    assertThat(acquire(1)).isInstanceOf(Granted.class);
-
-    cluster.restart(1);
-    run(7);
-    assertThat(acquire(1)).isInstanceOf(Taken.class);
-  }
-
-  /** Only a and b have the grant. Then b restarts, and a is cut off until the result runs. */
-  private Runnable restartAfterGrant() {
+  /** Only a and b have the grant. Then b restarts, and a is cut off. */
+  private void restartAfterGrant() {
+    assertThat(open(0)).isInstanceOf(Opened.class);
     Runnable reconnectThird = cluster.isolate(2);
     run(10);
     assertThat(acquire(0)).isInstanceOf(Granted.class);
-    Runnable reconnectFirst = cluster.isolate(0);
+    var _ = cluster.isolate(0);
     cluster.restart(1);
     reconnectThird.run();
     run(12);
-    return reconnectFirst;
   }
 
-  private void start(int voters, boolean hasDisks) {
-    cluster = new QuorumSim(simulation, voters, _ -> voters, ProtocolLimits.USUAL, hasDisks);
+  private void start(int voters) {
+    cluster = new QuorumSim(simulation, voters, _ -> voters);
     run(7);
+    var _ = cluster.nodes.getFirst().log.orElseThrow().registry.version.raise();
+    run(1);
   }
 
-  private void startStrictly(int voters) {
-    start(voters, false);
-    cluster.longestLease = Optional.of(TTL);
-    for (int node = 0; node < cluster.nodes.size(); node++) {
-      cluster.restart(node);
-      run(7);
-    }
+  private RegistryReply open(int node) {
+    String id = "lease" + ++leases;
+    return ask(
+        node, ticket -> new ClientLeaseInput.Open(ticket, id, ttl.toNanos(), LeaseOrigin.UNKNOWN));
   }
 
   /** A new lease asks for the name. */
   private RegistryReply acquire(int node) {
-    String id = "lease" + ++leases;
-    var opened =
-        ask(
-            node,
-            ticket -> new ClientLeaseInput.Open(ticket, id, TTL.toNanos(), LeaseOrigin.UNKNOWN));
+    RegistryReply opened = open(node);
+    if (!(opened instanceof Opened(String id, _))) {
+      return opened;
+    }
     var request = new RegistryRequest.Acquire(id, "leader", false, Map.of(), 0, 0);
-    return opened instanceof Opened
-        ? ask(node, ticket -> new ClientLeaseInput.Request(ticket, request))
-        : opened;
+    return ask(node, ticket -> new ClientLeaseInput.Request(ticket, request));
   }
 
   private RegistryReply ask(int node, LongFunction<ClientLeaseInput> input) {

@@ -41,6 +41,11 @@ record WatchedState(LogState state, Owners owners, BooleanSupplier differs) impl
   }
 
   @Override
+  public long graceNanos() {
+    return state.graceNanos();
+  }
+
+  @Override
   public Iterator<ByteString> frozen() {
     // A chunk without items changes the digest, but no reply.
     var empty = ByteString.copyFrom(new byte[] {1});

@@ -329,7 +329,8 @@ class DivergenceTest {
             it.refusal(),
             change.apply(it.digests()),
             it.hasDiverged(),
-            it.hasDoubt());
+            it.hasDoubt(),
+            it.graceNanos());
   }
 
   private static List<String> differing(RaftSim cluster) {

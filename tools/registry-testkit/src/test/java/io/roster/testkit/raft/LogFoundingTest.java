@@ -13,7 +13,6 @@ import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Invite;
 import io.roster.node.log.internal.message.LogMessage.Pledge;
-import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.wire.LogCodec;
 import java.io.IOException;
@@ -31,12 +30,60 @@ class LogFoundingTest {
   private final RaftSim cluster = RaftSim.of(3);
 
   @Test
-  void a_first_start_needs_a_majority_and_a_late_voter_joins() {
-    var alone = cluster.start("b");
+  void a_first_start_waits_for_all_voters_and_says_so() {
+    var warnings = LoggedFailures.warnings();
+    cluster.start("a");
+    cluster.start("b");
+    cluster.runMillis(30_000);
+    assertThat(cluster.foundings).isEmpty();
+    assertThat(warnings).asString().contains("wait for [c]. A new log needs all voters");
+
+    cluster.start("c");
+    cluster.recover();
+    assertThat(cluster.foundings).containsExactly(false);
+  }
+
+  @Test
+  void one_voter_s_mark_does_not_speak_for_another_that_has_lost_its_disk() {
+    cluster.startMarked("b");
+    cluster.startMarked("c");
+    cluster.settle();
+    cluster.kill(cluster.node("c"));
+
+    cluster.start("b");
+    cluster.startMarked("a");
+    cluster.runMillis(30_000);
+
+    assertThat(cluster.foundings).containsExactly(false);
+  }
+
+  @Test
+  void empty_voters_do_not_found_from_an_outdated_list_while_their_wish_names_others() {
+    var outdated = cluster.started().node("c");
+    cluster.kill(outdated);
+    cluster.kill(cluster.outsider());
+    cluster.named = RaftSim.names("abd");
+    Stream.of("a", "b").map(cluster::node).forEach(cluster::restart);
+    cluster.start("d");
+    cluster.recover();
+    cluster.kill(cluster.node("d"));
+
+    var empty = cluster.start("a");
+    cluster.start("b");
+    cluster.restart(outdated);
+    cluster.runMillis(30_000);
+
+    assertThat(cluster.foundings).containsExactly(false);
+    assertThat(empty.sees().waitingFor()).isEqualTo(RaftSim.names("d"));
+  }
+
+  @Test
+  void a_declared_first_start_needs_a_majority_and_a_late_voter_joins() {
+    var alone = cluster.startMarked("b");
     assertThat(cluster.outcome(alone.write()))
         .isEqualTo(new LogOutcome.Refused("the voters have no leader, and wait for [a, c]"));
 
-    cluster.start("c");
+    cluster.startMarked("c");
     cluster.settle();
     cluster.start("a");
     cluster.recover();
@@ -112,8 +159,8 @@ class LogFoundingTest {
     var survivor = cluster.started().node("c");
     Lineage old = survivor.status.lineage();
     cluster.separate(survivor, cluster.outsider());
-    cluster.start("a");
-    cluster.confirm(cluster.start("b").write());
+    cluster.startMarked("a");
+    cluster.confirm(cluster.startMarked("b").write());
 
     cluster.network.heal();
     cluster.runMillis(5000);
@@ -124,24 +171,6 @@ class LogFoundingTest {
     assertThat(cluster.node("a").sees().otherLogs()).containsExactly(survivor.name);
     cluster.wipe(survivor);
     cluster.recover();
-  }
-
-  @Test
-  void without_directories_a_majority_founds_again_and_a_foreign_voter_readmits_itself() {
-    var warnings = LoggedFailures.warnings();
-    cluster.hasDisks = false;
-    cluster.started().kill(cluster.node("a"));
-    cluster.confirm(cluster.start("b").write());
-    assertThat(cluster.foundings).containsExactly(false, true);
-
-    cluster.separate(cluster.node("c"), cluster.outsider());
-    cluster.start("a");
-    cluster.confirm(cluster.start("b").write());
-    cluster.network.heal();
-    cluster.recover();
-
-    assertThat(cluster.foundings).containsExactly(false, true, false);
-    assertThat(warnings.toString()).contains("has no data directory", "changes may be lost");
   }
 
   @Test
@@ -231,8 +260,8 @@ class LogFoundingTest {
   @Test
   void a_pledge_survives_a_restart_and_prevents_a_rival_founding() {
     var resume = cluster.stall(it -> it.is(Fetch.class));
-    var chair = cluster.start("a");
-    var pledged = cluster.start("b");
+    var chair = cluster.startMarked("a");
+    var pledged = cluster.startMarked("b");
     cluster.await("founded", () -> !chair.status.lineage().isEmpty());
     cluster.kill(chair);
     resume.run();
@@ -278,10 +307,10 @@ class LogFoundingTest {
   }
 
   @Test
-  void empty_voters_beside_a_damaged_one_assume_that_changes_are_lost() throws IOException {
+  void marked_voters_beside_a_damaged_one_assume_that_changes_are_lost() throws IOException {
     cluster.start(new NodeName("a"), folderWith("damage".getBytes(StandardCharsets.UTF_8)));
-    cluster.start("b");
-    cluster.start("c");
+    cluster.startMarked("b");
+    cluster.startMarked("c");
 
     cluster.runMillis(14_000);
     assertThat(cluster.foundings).isEmpty();
@@ -290,13 +319,13 @@ class LogFoundingTest {
   }
 
   @Test
-  void the_log_that_two_empty_voters_have_displaced_can_be_chosen() {
+  void the_log_that_two_wrongly_marked_voters_have_displaced_can_be_chosen() {
     var survivor = cluster.started().node("c");
     cluster.commit(3);
     var confirmed = cluster.outsider().view.items.stream().skip(1).toList();
     cluster.separate(survivor, cluster.outsider());
-    cluster.start("a");
-    cluster.confirm(cluster.start("b").write());
+    cluster.startMarked("a");
+    cluster.confirm(cluster.startMarked("b").write());
     cluster.network.heal();
     cluster.runMillis(5000);
 
@@ -403,26 +432,6 @@ class LogFoundingTest {
     cluster.restart(next);
 
     assertThat(warnings).singleElement().asString().contains("ignores", "damaged");
-  }
-
-  @Test
-  void a_paused_leader_of_a_replaced_log_takes_no_view_back() {
-    cluster.hasDisks = false;
-    cluster.started().leader().part.giveWay(true);
-    cluster.settle();
-    var former = cluster.leader();
-    var resume = former.pause();
-    var hear = cluster.stall(it -> it.to().equals(former) && it.is(Status.class));
-    cluster.followers().forEach(cluster::restart);
-    cluster.commit(1);
-    int restores = cluster.outsider().view.restores;
-
-    resume.run();
-    cluster.runMillis(1000);
-    hear.run();
-    cluster.recover();
-
-    assertThat(cluster.outsider().view.restores).isEqualTo(restores);
   }
 
   @Test

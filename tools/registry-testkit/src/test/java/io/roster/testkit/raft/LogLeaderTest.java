@@ -323,7 +323,7 @@ class LogLeaderTest {
 
     assertThat(cluster.outsider().sees().leader()).contains(leader.name);
     assertThat(cluster.outsider().sees().voters())
-        .contains(new LogStatus.Seat(behind.name, LogStatus.Role.ABSENT, 7, "", false, false));
+        .contains(new LogStatus.Seat(behind.name, LogStatus.Role.ABSENT, 7, "", false, false, 0));
   }
 
   private void pauseAll(int millis) {

@@ -66,12 +66,9 @@ class RaftScheduleTest {
             seed,
             (simulation, faults) -> {
               var cluster = cluster(simulation);
-              cluster.hasDisks = seed % 3 != 0;
               runFaults(cluster, faults);
               cluster.runMillis(3000);
-              if (cluster.hasDisks) {
-                readmit(cluster);
-              }
+              readmit(cluster);
               cluster.recover();
             });
   }
@@ -143,7 +140,7 @@ class RaftScheduleTest {
 
   /** The faults begin with the first founding. */
   private static void runFaults(RaftSim cluster, FaultSchedule<Kind> faults) {
-    cluster.named.forEach(it -> cluster.start(it.value()));
+    cluster.named.forEach(it -> cluster.startMarked(it.value()));
     cluster.start("z");
     keepBusy(cluster);
     faults.run(cluster.simulation, fault -> inject(cluster, fault));

@@ -55,7 +55,6 @@ final class RaftSim {
 
   // For the nodes that start from now on.
   List<NodeName> named;
-  boolean hasDisks = true;
   int snapshotEntries = SNAPSHOT;
 
   private final List<Predicate<Packet>> stalls = new ArrayList<>();
@@ -145,6 +144,11 @@ final class RaftSim {
   /** With an empty disk. */
   SimLogNode start(String name) {
     return start(new NodeName(name), new SimFolder());
+  }
+
+  /** With an empty disk that declares the cluster's first start. */
+  SimLogNode startMarked(String name) {
+    return start(new NodeName(name), new SimFolder().markFirstStart());
   }
 
   /** Replaces any node of that name. */

@@ -72,7 +72,7 @@ final class SimLogNode implements Transport {
             id,
             "sim",
             cluster.named,
-            Optional.of(folder).filter(_ -> cluster.hasDisks),
+            Optional.of(folder),
             this::newState,
             voterThread,
             cluster.simulation.fork(),

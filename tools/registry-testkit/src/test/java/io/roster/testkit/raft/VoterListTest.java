@@ -51,15 +51,15 @@ class VoterListTest {
   }
 
   @Test
-  void at_a_first_start_a_voter_with_only_its_own_name_yields_to_the_others() {
+  void at_a_declared_first_start_a_voter_with_only_its_own_name_yields_to_the_others() {
     cluster.named = names("a");
     var alone = cluster.start("a");
     cluster.named = names("abc");
-    cluster.start("b");
+    cluster.startMarked("b");
     cluster.runMillis(20_000);
     assertThat(cluster.foundings).isEmpty();
 
-    cluster.start("c");
+    cluster.startMarked("c");
     cluster.recover();
 
     assertThat(alone.sees().change().list()).isEqualTo(names("abc"));
@@ -91,7 +91,7 @@ class VoterListTest {
     sim.commit(3);
     var confirmed = sim.outsider().view.items.stream().skip(1).toList();
     sim.named = names("abc");
-    var added = List.of(sim.start("b"), sim.start("c"));
+    var added = List.of(sim.startMarked("b"), sim.startMarked("c"));
     sim.separate(sim.node("a"), sim.outsider());
     sim.confirm(added.getFirst().write());
     sim.network.heal();

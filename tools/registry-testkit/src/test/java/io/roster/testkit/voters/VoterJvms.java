@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 
-/** Three voters on loopback, with the default timeouts and without data directories. */
+/** Three voters on loopback, with the default timeouts. */
 final class VoterJvms implements AutoCloseable {
   static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -55,6 +55,7 @@ final class VoterJvms implements AutoCloseable {
               "--seeds=" + seeds,
               "--token-file=" + adminToken.path(),
               "--quorum=" + String.join(",", NAMES),
+              "--data-dir=" + nodes.jvms().dataDirectory(name),
               "--ready-within=" + TIMEOUT.toSeconds(),
               "--client-owns=*");
       nodes.start(nodes.launch(name, flags).withSmallJvm(heapMb), _ -> {});

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 class VotersIT {
 
   @Test
-  void metrics_follow_a_lease_to_its_next_host_and_empty_voters_replace_lost_ones(
-      @TempDir Path folder) throws Exception {
+  void metrics_follow_a_lease_to_its_next_host_and_crashed_voters_return(@TempDir Path folder)
+      throws Exception {
     try (var voters = new VoterJvms(folder, 256)) {
       voters.start(NAMES);
       RosterClient client = voters.client(NAMES);

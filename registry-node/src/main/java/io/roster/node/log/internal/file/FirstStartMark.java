@@ -17,7 +17,10 @@ public final class FirstStartMark {
 
   /** Call it only once for each node, before any node of the cluster has started. */
   public static void put(Path dataDirectory, String node) throws IOException {
-    var folder = DiskFolder.ofNode(dataDirectory, node);
+    put(DiskFolder.ofNode(dataDirectory, node));
+  }
+
+  public static void put(LogFolder folder) throws IOException {
     folder.create();
     folder.open(NAME).close();
   }

@@ -78,29 +78,12 @@ public final class LogFile implements AutoCloseable {
     }
   }
 
-  /**
-   * Renames the log and forgets what the node has seen, so that the next start is a first one.
-   * Returns false if there is no log.
-   */
-  public static boolean retire(LogFolder folder) {
+  /** Whether the node has had a log, or has stored a list of voters. */
+  public static boolean knowsVoters(LogFolder folder) {
     try {
-      boolean hasLog = folder.exists(LOG);
-      if (!hasLog && !folder.exists(SeenFile.NAME)) {
-        return false;
-      }
-      try (var _ = folder.lock()) {
-        folder.delete(SeenFile.NAME);
-        folder.delete(CREATED);
-        folder.sync();
-        if (hasLog) {
-          folder.rename(LOG, LOG + ".retired");
-          folder.sync();
-        }
-        return hasLog;
-      }
+      return folder.exists(LOG) || folder.exists(CREATED) || folder.exists(SeenFile.NAME);
     } catch (IOException e) {
-      throw new UncheckedIOException(
-          "cannot retire the log in " + folder.path() + ": " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot read " + folder.path() + ": " + e.getMessage(), e);
     }
   }
 

@@ -98,9 +98,12 @@ final class LocalVoter {
   private void review() {
     Seen seen = known.seen();
     NodeName self = context.self().name();
-    if (known.wish.contains(self)
-        || seen.seats().all().stream().anyMatch(it -> it.name().equals(self))
-        || (hasLog && seen.lineage().isEmpty())) {
+    boolean isVoter =
+        known.wish.contains(self)
+            || seen.seats().all().stream().anyMatch(it -> it.name().equals(self))
+            || (hasLog && seen.lineage().isEmpty());
+    // The options of an outgoing voter do not name it, so it can start without a directory.
+    if (isVoter && context.folder().isPresent()) {
       wake();
     } else {
       running.ifPresent(LogVoter::close);

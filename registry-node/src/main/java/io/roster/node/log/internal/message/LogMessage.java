@@ -36,6 +36,7 @@ public sealed interface LogMessage {
    * @param digests its latest ones
    * @param hasDiverged whether it has stopped because the majority has another state
    * @param hasDoubt whether its log may have a successor. {@code refusal} then has the reason
+   * @param graceNanos that of its state. Zero before version 10 of the log
    */
   record Status(
       Optional<VoterDisk> disk,
@@ -50,7 +51,8 @@ public sealed interface LogMessage {
       Optional<String> refusal,
       List<StateDigest> digests,
       boolean hasDiverged,
-      boolean hasDoubt)
+      boolean hasDoubt,
+      long graceNanos)
       implements LogMessage {
 
     public static Status unusable(List<NodeName> voters, String trouble) {
@@ -71,7 +73,8 @@ public sealed interface LogMessage {
           Optional.empty(),
           List.of(),
           hasDiverged,
-          false);
+          false,
+          0);
     }
 
     public Seen seen() {

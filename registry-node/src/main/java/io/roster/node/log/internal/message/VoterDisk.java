@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What a voter tells others about its stored data.
  *
- * @param isDurable false without a data directory
+ * @param isDurable false only for a voter of release 7 without a data directory
  * @param committed the seats in its snapshot. Each committed change of seats causes a snapshot
  * @param latest the seats at its last entry
  * @param retired the logs in which this id never runs Raft again

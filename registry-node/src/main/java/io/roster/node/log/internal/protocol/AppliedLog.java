@@ -77,6 +77,10 @@ public final class AppliedLog {
     return state.refusal();
   }
 
+  public long graceNanos() {
+    return state.graceNanos();
+  }
+
   long nanos() {
     return nanos;
   }

@@ -38,8 +38,8 @@ public record FoundingPlan(
     boolean areEnough =
         seen.isEmpty()
             ? 2 * count > voters.size() + others
-            : count == voters.size()
-                || (2 * count > voters.size() && founders.stream().noneMatch(VoterDisk::isDurable));
+                && (count == voters.size() || present.known.isFirstStart)
+            : count == voters.size() && present.absentWishes().isEmpty();
     if (!areEnough) {
       return Optional.empty();
     }

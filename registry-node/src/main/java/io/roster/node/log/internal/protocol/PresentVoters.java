@@ -85,6 +85,19 @@ public final class PresentVoters {
     return of(id.name()).flatMap(Status::disk).filter(it -> it.id().equals(id)).isPresent();
   }
 
+  /**
+   * The absent nodes that any voter's {@code --quorum} names. The known list may be outdated, and
+   * they may have the log with the current one.
+   */
+  List<NodeName> absentWishes() {
+    return known.voters().stream()
+        .flatMap(it -> of(it).stream())
+        .flatMap(it -> it.voters().stream())
+        .filter(it -> !hasDisk(it))
+        .distinct()
+        .toList();
+  }
+
   Stream<VoterDisk> holders(Lineage log) {
     return disks().stream().filter(it -> it.lineage().equals(log));
   }
@@ -208,6 +221,7 @@ public final class PresentVoters {
         lags.getOrDefault(name, 0L),
         status.map(Status::trouble).orElse(""),
         disk.filter(it -> !it.isDurable()).isPresent(),
-        status.filter(new DigestVotes(this)::differs).isPresent());
+        status.filter(new DigestVotes(this)::differs).isPresent(),
+        status.filter(_ -> votes).map(Status::graceNanos).orElse(0L));
   }
 }

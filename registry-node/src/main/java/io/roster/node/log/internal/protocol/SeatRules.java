@@ -2,18 +2,16 @@ package io.roster.node.log.internal.protocol;
 
 import io.roster.core.identity.NodeName;
 import io.roster.node.log.internal.VoterChange;
-import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Who gets and who loses a seat, as one voter sees it: rules 6 to 8 of {@code founding.pml}. */
+/** Who gets and who loses a seat, as one voter sees it: rules 6 and 7 of {@code founding.pml}. */
 public record SeatRules(VoterDisk own, PresentVoters present, VoterChange change) {
 
   /**
@@ -99,15 +97,5 @@ public record SeatRules(VoterDisk own, PresentVoters present, VoterChange change
                     it.leads()
                         && it.lineage().equals(own.lineage())
                         && own.hasRetired(it.lineage()));
-  }
-
-  /** Whether a copy in memory yields to a foreign log. Of two rivals, only one does. */
-  public boolean mustForget() {
-    var byHolders =
-        Comparator.comparingLong((Lineage it) -> present.holders(it).count())
-            .thenComparingLong(Lineage::log);
-    return !own.isDurable()
-        && present.rivals(own.lineage()).stream()
-            .anyMatch(it -> it.isDurable() || byHolders.compare(it.lineage(), own.lineage()) > 0);
   }
 }

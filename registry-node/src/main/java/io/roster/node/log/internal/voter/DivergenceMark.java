@@ -2,7 +2,6 @@ package io.roster.node.log.internal.voter;
 
 import io.roster.node.log.internal.file.LogFolder;
 import java.io.IOException;
-import java.util.Optional;
 
 /**
  * Whether a voter's state has differed from the majority's. An empty file beside the log keeps that
@@ -11,11 +10,11 @@ import java.util.Optional;
 final class DivergenceMark {
   private static final String FILE = "diverged";
 
-  private final Optional<LogFolder> folder;
+  private final LogFolder folder;
   private boolean isSet;
   private boolean isStored;
 
-  DivergenceMark(Optional<LogFolder> folder) {
+  DivergenceMark(LogFolder folder) {
     this.folder = folder;
   }
 
@@ -29,24 +28,20 @@ final class DivergenceMark {
 
   /** Reads the mark, or stores it if it is set. Repeat it after a failure. */
   void sync() throws IOException {
-    if (folder.isEmpty() || isStored) {
+    if (isStored) {
       return;
     }
     if (isSet) {
-      folder.get().open(FILE).close();
-      folder.get().sync();
+      folder.open(FILE).close();
+      folder.sync();
     }
-    isSet = isSet || folder.get().exists(FILE);
+    isSet = isSet || folder.exists(FILE);
     isStored = isSet;
   }
 
   /** The others may have lost their logs since, so the remedy has a condition. */
   String trouble() {
-    return "it has stopped voting, because its state differs from that of the majority. While the other voters have a leader, "
-        + folder
-            .map(
-                it ->
-                    "stop it, rename %s, and start it again. Keep that folder".formatted(it.path()))
-            .orElse("restart it");
+    return "it has stopped voting, because its state differs from that of the majority. While the other voters have a leader, stop it, rename %s, and start it again. Keep that folder"
+        .formatted(folder.path());
   }
 }

@@ -153,7 +153,7 @@ final class LogFounder {
   void receive(NodeId from, LogMessage message) {
     switch (message) {
       case Invite(var pledge, var quoted, var replaced)
-          when isFree() && quoted.equals(store.disk()) -> {
+          when isFree() && quoted.equals(store.disk()) && consents(replaced) -> {
         store.save(store.voter().withPledge(Optional.of(pledge)).retiring(replaced.ids()));
         reset();
         repeat();
@@ -178,6 +178,11 @@ final class LogFounder {
       }
       default -> {}
     }
+  }
+
+  /** A chair's mark of a first start does not speak for this voter, which may have lost a disk. */
+  private boolean consents(Lineage replaced) {
+    return !replaced.isEmpty() || FoundingPlan.of(present).isPresent();
   }
 
   private void invite(FoundingPlan chosen) {

@@ -68,16 +68,11 @@ public final class LogVoter {
     distances = new VoterDistances(context.self().name(), context.scheduler(), sender);
     doubt = new LogDoubt(context.doubtWait());
     watch = new DiskWatch(context.scheduler());
-    divergence = new DivergenceMark(context.folder());
+    divergence = new DivergenceMark(context.voterFolder());
     announced = Status.unusable(context.wish(), "");
     long now = context.scheduler().nowNanos();
     repeatNanos = now + PresentVoters.STATUS_PERIOD_NANOS;
     failedNanos = now - REOPEN_NANOS;
-    if (context.folder().isEmpty()) {
-      LOG.warn(
-          "{}: this voter has no data directory. If most voters restart, confirmed changes can be lost",
-          context.self());
-    }
   }
 
   /** Thread-safe. */

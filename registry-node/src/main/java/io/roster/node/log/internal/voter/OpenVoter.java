@@ -5,7 +5,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Status;
-import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterRecord;
 import io.roster.node.log.internal.protocol.LogDoubt;
@@ -60,10 +59,7 @@ final class OpenVoter {
 
   void review(VoterDistances distances, boolean givesWay, boolean holdsTime) {
     SeatRules rules = rules();
-    if (founder.isFree() && rules.mustForget()) {
-      renewId("its log in memory is not that of the other voters");
-      store.adopt(LogSnapshot.NONE, 0);
-    } else if (founder.isFree() && rules.needsNewId()) {
+    if (founder.isFree() && rules.needsNewId()) {
       renewId("the log has continued without it");
     } else {
       raft.ifPresent(it -> it.review(rules, distances, givesWay, holdsTime));
@@ -131,6 +127,7 @@ final class OpenVoter {
                 && it.snapshotIndex() == now.snapshotIndex();
     return !last.leader().equals(leader())
         || last.hasDoubt() != doubt.isOpen()
+        || last.graceNanos() != graceNanos()
         || last.term() != store.voter().term()
         || last.disk().filter(isSame).isEmpty();
   }
@@ -139,10 +136,10 @@ final class OpenVoter {
     var rivals =
         present.rivals(store.snapshot().lineage()).stream().map(it -> it.id().name()).toList();
     String trouble =
-        rivals.isEmpty() || context.folder().isEmpty()
+        rivals.isEmpty()
             ? diskTrouble
             : "its log is not that of %s. Keep %s, which may be the only copy of the right log. To choose one, see 'When the voters have different logs' in docs/operations/voters.md"
-                .formatted(rivals, context.folder().get().path());
+                .formatted(rivals, context.voterFolder().path());
     return new Status(
         Optional.of(store.disk()),
         context.wish(),
@@ -156,7 +153,12 @@ final class OpenVoter {
         doubt.or(() -> raft.flatMap(RaftHost::refusal)),
         raft.map(RaftHost::digests).orElse(List.of()),
         false,
-        doubt.isPresent());
+        doubt.isPresent(),
+        graceNanos());
+  }
+
+  private long graceNanos() {
+    return raft.map(RaftHost::graceNanos).orElse(0L);
   }
 
   void close() {

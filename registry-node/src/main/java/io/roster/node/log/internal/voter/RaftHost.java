@@ -130,6 +130,10 @@ final class RaftHost {
     return replica.applied.refusal();
   }
 
+  long graceNanos() {
+    return replica.applied.graceNanos();
+  }
+
   List<StateDigest> digests() {
     return replica.digests.latest();
   }

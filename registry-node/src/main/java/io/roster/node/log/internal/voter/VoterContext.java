@@ -30,4 +30,10 @@ public record VoterContext(
     RandomGenerator random,
     int snapshotEntries,
     Duration doubtWait,
-    BooleanSupplier awaitsLinks) {}
+    BooleanSupplier awaitsLinks) {
+
+  /** Only a node with a folder votes. */
+  LogFolder voterFolder() {
+    return folder.orElseThrow();
+  }
+}

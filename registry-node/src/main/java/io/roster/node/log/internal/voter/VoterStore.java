@@ -20,11 +20,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A voter's record and copy of the log: in memory, and in a file if it has a folder. After an
- * {@code UncheckedIOException}, close it and open another.
+ * A voter's record and copy of the log: in memory and in a file. After an {@code
+ * UncheckedIOException}, close it and open another.
  */
 final class VoterStore {
   /** Replaced records of this size cause a new file, so that elections cannot fill the disk. */
@@ -35,7 +34,7 @@ final class VoterStore {
 
   private final DiskWatch watch;
   private final List<RaftEntry> entries = new ArrayList<>();
-  private final @Nullable LogFile file;
+  private final LogFile file;
   private VoterRecord voter;
   private LogSnapshot snapshot = LogSnapshot.NONE;
   private long obsoleteBytes;
@@ -57,11 +56,7 @@ final class VoterStore {
     this.watch = watch;
     voter = VoterRecord.fresh(context.self().name(), context.random());
     String node = context.self().name().value();
-    file =
-        context
-            .folder()
-            .map(it -> new LogFile(it, context.cluster(), node, LogFile.BYTES_MAX))
-            .orElse(null);
+    file = new LogFile(context.voterFolder(), context.cluster(), node, LogFile.BYTES_MAX);
     ByteString first = LogCodec.RECORDS.encode(voter);
     var records = new AtomicReference<List<ByteString>>(List.of());
     try {
@@ -120,7 +115,7 @@ final class VoterStore {
     int lastTerm = entries.isEmpty() ? snapshot.term() : entries.getLast().getTerm();
     return new VoterDisk(
         voter.id(),
-        file != null,
+        /* isDurable= */ true,
         snapshot.lineage(),
         lastTerm,
         lastIndex(),
@@ -217,7 +212,6 @@ final class VoterStore {
   }
 
   private long write(Write write) {
-    LogFile open = file;
-    return open == null ? 0 : watch.run(() -> write.to(open));
+    return watch.run(() -> write.to(file));
   }
 }

@@ -58,9 +58,22 @@ public sealed interface RegistryCommand {
 
   record Exit(Pid pid) implements RegistryCommand {}
 
-  /** The proposer becomes the lease's home, where {@code pid} stands for it. */
-  record OpenLease(LeaseKey key, long ttlNanos, LeaseOrigin origin, Pid pid)
-      implements RegistryCommand {}
+  /**
+   * The proposer becomes the lease's home, where {@code pid} stands for it.
+   *
+   * @param isCovered whether a founding from any voter's copy would wait for a lease this long.
+   *     Only the repetition of a command that was too early says so
+   */
+  record OpenLease(LeaseKey key, long ttlNanos, LeaseOrigin origin, Pid pid, boolean isCovered)
+      implements RegistryCommand {
+    public OpenLease(LeaseKey key, long ttlNanos, LeaseOrigin origin, Pid pid) {
+      this(key, ttlNanos, origin, pid, false);
+    }
+
+    public OpenLease covered() {
+      return new OpenLease(key, ttlNanos, origin, pid, true);
+    }
+  }
 
   record RenewLeases(List<LeaseKey> keys) implements RegistryCommand {}
 

@@ -27,7 +27,7 @@ public sealed interface RegistryDecision {
 
   record Full(String cause) implements RegistryDecision {}
 
-  /** Grants wait after a founding, so the same command may succeed later. */
+  /** Grants wait after a founding, and a long lease waits until all voters know its length. */
   record TooEarly(String cause) implements RegistryDecision {}
 
   record Refused(String cause) implements RegistryDecision {}

@@ -9,7 +9,13 @@ public sealed interface SnapshotItem {
   record Fact(RegistryChange change) implements SnapshotItem {}
 
   record Counters(
-      long nowNanos, long lastToken, long grantsFromNanos, long keptToken, boolean awaitsHolders)
+      long nowNanos,
+      long lastToken,
+      long grantsFromNanos,
+      long keptToken,
+      boolean awaitsHolders,
+      long askedTtlNanos,
+      long coveredTtlNanos)
       implements SnapshotItem {}
 
   /** {@code lost} is the name whose loss ends the lease at its next renewal, or empty. */

@@ -22,7 +22,6 @@ import io.roster.net.wire.WireException;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.log.internal.LogStatus;
-import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
@@ -85,12 +84,6 @@ public final class Handover implements NameEngine {
     configured = Tenure.of(context.system);
     startNanos = context.part.nowNanos();
     stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
-    if (!configured.isEnabled() && setup.folder.filter(LogFile::retire).isPresent()) {
-      LOG.warn(
-          "{}: has no --quorum, so it has retired the log in {}",
-          context.system.node(),
-          setup.folder.get().path());
-    }
   }
 
   /** For the command line and tests, which have only a {@code RosterNode}. */

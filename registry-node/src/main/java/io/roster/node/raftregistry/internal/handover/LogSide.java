@@ -49,7 +49,7 @@ final class LogSide {
             tenure.voters(),
             setup.folder(),
             () -> new RegistryState(setup.options().longestLease()),
-            RegistryState.waitForForgottenLeases(setup.options().longestLease()),
+            RegistryState.waitForSuccessor(setup.options().longestLease()),
             setup.awaitsLinks());
     Function<LogView, LogPart> log =
         shown -> {

@@ -90,6 +90,9 @@ public final class RegistryState implements LogState {
 
   private static final Duration DEFAULT_LEASE = Duration.ofSeconds(15);
 
+  /** Each founding after lost logs waits for a lease this long, so it needs only a majority. */
+  private static final Duration ALWAYS_COVERED = Duration.ofMinutes(1);
+
   private static final RegistryDecision DONE = new Done();
   private static final RegistryDecision NO_TENURE = new Refused(NodeCondition.NO_QUORUM);
   private static final RegistryDecision OVERTAKEN = new Refused("a later request came first");
@@ -108,13 +111,19 @@ public final class RegistryState implements LogState {
   /** Whether a node may still run owners that only an earlier log knew. */
   private boolean awaitsHolders;
 
+  /** The longest time to live above {@link #ALWAYS_COVERED} that any holder has asked for. */
+  private long askedTtlNanos;
+
+  /** Invariant: the copy of each voter has an {@link #askedTtlNanos} of at least this. */
+  private long coveredTtlNanos;
+
   /** Only a founding reads {@code longestLease}. */
   public RegistryState(Optional<Duration> longestLease) {
     this.longestLease = longestLease.orElse(Duration.ZERO);
   }
 
-  /** How long a lease of a log that these voters do not have may last, with a margin. */
-  public static Duration waitForForgottenLeases(Optional<Duration> longestLease) {
+  /** How long restarted voters wait for the leases of a log that may have replaced theirs. */
+  public static Duration waitForSuccessor(Optional<Duration> longestLease) {
     return withMargin(Comparators.max(longestLease.orElse(Duration.ZERO), DEFAULT_LEASE));
   }
 
@@ -132,12 +141,15 @@ public final class RegistryState implements LogState {
       data.tenures().forEach(it -> emit(new TenureEnded(it.node())));
     }
     Duration wait =
-        isAgain ? waitForForgottenLeases(Optional.of(longestLease)) : withMargin(longestLease);
+        withMargin(
+            isAgain && longestLease.isZero()
+                ? Comparators.max(ALWAYS_COVERED, Duration.ofNanos(askedTtlNanos))
+                : longestLease);
     for (LiveLease lease : data.leases().toList()) {
       wait = Comparators.max(wait, withMargin(Duration.ofNanos(lease.ttlNanos())));
       clocks.extend(lease.key(), nowNanos + lease.ttlNanos());
-      if (isAgain && longestLease.isPositive()) {
-        // That option also protects the holders that do not check the kept token.
+      if (isAgain && !lease.origin().tokenName().isEmpty()) {
+        // A holder that uses HTTP does not check the kept token, and may have lost a grant.
         end(lease.key(), EndCause.LOST, "the voters may have lost its last changes");
       }
     }
@@ -299,6 +311,16 @@ public final class RegistryState implements LogState {
     if (clocks.knows(it.key())) {
       return new Refused("the lease was opened before");
     }
+    if (ClusterFeature.LONG_LEASES.isIn(data.version())
+        && it.ttlNanos() > Math.max(ALWAYS_COVERED.toNanos(), coveredTtlNanos)) {
+      askedTtlNanos = Math.max(askedTtlNanos, it.ttlNanos());
+      if (!it.isCovered()) {
+        return new TooEarly(
+            "a time to live of over %d s needs all voters once"
+                .formatted(Math.max(ALWAYS_COVERED.toSeconds(), coveredTtlNanos / 1_000_000_000L)));
+      }
+      coveredTtlNanos = it.ttlNanos();
+    }
     clocks.set(new LeaseClock(it.key(), nowNanos + it.ttlNanos(), 0, ""));
     return emit(new LeaseOpened(it.key(), it.ttlNanos(), it.origin(), it.pid(), home.number()));
   }
@@ -379,6 +401,11 @@ public final class RegistryState implements LogState {
   }
 
   @Override
+  public long graceNanos() {
+    return askedTtlNanos;
+  }
+
+  @Override
   public Optional<String> refusal() {
     return isTooEarly() ? Optional.of(tooEarly().cause()) : Optional.empty();
   }
@@ -410,7 +437,15 @@ public final class RegistryState implements LogState {
   public Iterator<ByteString> frozen() {
     return RegistryFormat.chunksOf(
         Iterators.concat(
-            List.of(new Counters(nowNanos, lastToken, grantsFromNanos, keptToken, awaitsHolders))
+            List.of(
+                    new Counters(
+                        nowNanos,
+                        lastToken,
+                        grantsFromNanos,
+                        keptToken,
+                        awaitsHolders,
+                        askedTtlNanos,
+                        coveredTtlNanos))
                 .iterator(),
             Iterators.transform(data.facts(), Fact::new),
             ImmutableList.copyOf(clocks.items()).iterator()));
@@ -433,6 +468,8 @@ public final class RegistryState implements LogState {
         grantsFromNanos = it.grantsFromNanos();
         keptToken = it.keptToken();
         awaitsHolders = it.awaitsHolders();
+        askedTtlNanos = it.askedTtlNanos();
+        coveredTtlNanos = it.coveredTtlNanos();
       }
     }
   }

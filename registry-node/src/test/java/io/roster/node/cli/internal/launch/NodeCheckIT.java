@@ -158,7 +158,8 @@ class NodeCheckIT {
   @ParameterizedTest
   @CsvSource({"144, 0", "145, 1"})
   void roles_must_leave_room_for_both_addresses(int characters, int exitCode) throws IOException {
-    Path config = config("quorum.voters = a, roles = [" + "r".repeat(characters) + "]");
+    Path config =
+        config("data-dir = \"@\", quorum.voters = a, roles = [" + "r".repeat(characters) + "]");
 
     assertThat(check(config).exitCode()).isEqualTo(exitCode);
     if (exitCode != 0) {
@@ -227,6 +228,27 @@ class NodeCheckIT {
         .asString()
         .contains("log-a");
     assertThat(check(config("data-dir = \"@\", quorum.voters = b")).problems()).isEmpty();
+  }
+
+  @Test
+  void a_voter_needs_a_data_directory() throws IOException {
+    assertRefused(config("quorum.voters = \"a,b,c\""), "--data-dir");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"log", "seen"})
+  void a_node_that_has_known_voters_needs_them_and_keeps_its_files(String file) throws IOException {
+    Path kept = Files.createFile(Files.createDirectory(folder.resolve("log-a")).resolve(file));
+
+    assertRefused(config("data-dir = \"@\""), "--quorum");
+
+    assertThat(kept).exists();
+  }
+
+  private void assertRefused(Path config, String remedy) throws IOException {
+    assertThat(check(config).problems()).singleElement().asString().contains(remedy);
+    assertThatThrownBy(() -> RosterNode.builder(options(config)).start().close())
+        .hasMessageContaining(remedy);
   }
 
   @Test

@@ -117,7 +117,7 @@ class RegistryFormatFuzzTest {
   private static final List<SnapshotItem> ITEMS =
       List.of(
           new Fact(new NameFreed(NAME)),
-          new Counters(7, 8, 9, 10, true),
+          new Counters(7, 8, 9, 10, true, 0, 0),
           new LeaseClock(KEY, 7, 8, "n"),
           new PastRelease(7, 8));
 

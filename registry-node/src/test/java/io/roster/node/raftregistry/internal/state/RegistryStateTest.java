@@ -13,6 +13,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.raftregistry.internal.format.RegistryCommand;
 import io.roster.node.raftregistry.internal.format.RegistryCommand.BeginTenure;
@@ -134,8 +135,9 @@ class RegistryStateTest {
 
   @ParameterizedTest
   @CsvSource({
-    "true, 0, 10, 16500",
-    "true, 0, 60, 66000",
+    "true, 0, 10, 66000",
+    "true, 0, 70, 77000",
+    "true, 15, 10, 16500",
     "true, 90, 60, 99000",
     "false, 20, 10, 22000"
   })
@@ -169,20 +171,24 @@ class RegistryStateTest {
       rig.run(new Vouch(List.of()));
     }
 
-    rig.pass(9 * SECOND);
-    assertThat(rig.run(renewal)).isEqualTo(new Renewed(Map.of(), token));
+    for (int i = 0; i < 7; i++) {
+      rig.pass(9 * SECOND);
+      assertThat(rig.run(renewal)).isEqualTo(new Renewed(Map.of(), token));
+    }
     rig.pass(9 * SECOND);
     assertThat(rig.run(renewal)).isEqualTo(new Renewed(Map.of(), 0));
   }
 
   @Test
-  void with_a_longest_lease_a_founding_ends_all_leases() {
-    var strict = new StateRig(Optional.of(Duration.ofSeconds(10)));
-    LeaseKey key = strict.open(10);
+  void a_founding_ends_the_leases_of_http_holders_who_cannot_notice_a_lost_grant() {
+    var key = new LeaseKey(1, 1);
+    var origin = new LeaseOrigin("", "app", "127.0.0.1", 0);
+    rig.run(new RegistryCommand.OpenLease(key, 10 * SECOND, origin, rig.pid(A)));
+    assertThat(rig.renew(key)).isTrue();
 
-    strict.found(true);
+    rig.found(true);
 
-    assertThat(strict.renew(key)).isFalse();
+    assertThat(rig.renew(key)).isFalse();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.roster.testkit.compatibility.bank;
 import io.roster.node.config.NodeOptions;
 import io.roster.testkit.compatibility.program.JsonKeys;
 import io.roster.testkit.compatibility.program.NameSurvey;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Like {@link NameSurvey}, for the names that need a database, a quorum or stored messages. */
@@ -11,7 +12,11 @@ public record StoreSurvey(BankNode bank) {
   private static final String LETTERS = "/dead-letters/account%2Fada/";
 
   public static void main(String[] args) throws Exception {
-    var options = NodeOptions.loopback("a").withStore("jdbc:sqlite:bank.db").withQuorum("a");
+    var options =
+        NodeOptions.loopback("a")
+            .withStore("jdbc:sqlite:bank.db")
+            .withQuorum("a")
+            .withDataDirectory(Path.of("survey-data"));
     try (var bank = BankNode.start(options)) {
       new StoreSurvey(bank).run();
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.microraft.impl.log.RaftLog;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.junit.internal.SimFolder;
 import io.roster.node.log.internal.LogState;
 import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogMessage.Batch;
@@ -82,7 +83,7 @@ class VoterReplicaTest {
             NODE,
             "shop",
             List.of(NODE.name()),
-            Optional.empty(),
+            Optional.of(new SimFolder()),
             () -> state,
             thread,
             simulation.fork(),
