@@ -1,10 +1,11 @@
-# The example shop on three nodes and PostgreSQL, with shoppers that keep it busy. docs/operations/deployment.md lists the steps.
+# The example shop on three voters and PostgreSQL, with shoppers that keep it busy. docs/operations/deployment.md lists the steps.
 #
 #   docker compose -f deploy/compose.yaml up --build --wait
 #   docker compose -f deploy/compose.yaml run --rm page
 #
 # The first start creates the secret, the admin token, the database password and certificates in volumes.
 # `down` keeps them and the carts. `down -v` deletes everything.
+# After a change, `up` would replace all voters at once. Use the script registry/update-voters.
 
 x-shop: &shop
   type: bind
@@ -21,9 +22,12 @@ x-node: &node
     context: target/image
     args:
       BASE: ${BASE:-eclipse-temurin:25-jre}
+  command: [node, --wait-for-quorum]
   environment: &environment
     ROSTER_CLUSTER_NAME: compose
     ROSTER_CLUSTER_SEEDS: a:7001,b:7001,c:7001
+    ROSTER_QUORUM_VOTERS: a,b,c
+    ROSTER_DATA_DIR: /var/lib/roster
     ROSTER_CLUSTER_SECRET_FILE: /etc/roster/secret
     ROSTER_ADMIN_BIND: 0.0.0.0
     ROSTER_ADMIN_TOKEN_FILE: /etc/roster/token

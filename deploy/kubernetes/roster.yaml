@@ -1,4 +1,4 @@
-# Three Roster nodes. They need PostgreSQL and the secrets roster, roster-store and roster-tls: see docs/operations/kubernetes.md.
+# Three Roster voters. They need PostgreSQL and the secrets roster, roster-store and roster-tls: see docs/operations/kubernetes.md.
 
 # The name of this service resolves to all pods, which makes it the list of seeds.
 apiVersion: v1
@@ -42,12 +42,11 @@ metadata:
 spec:
   serviceName: roster-headless
   replicas: 3
-  # With Parallel, some versions of Kubernetes ignore minReadySeconds and unready pods during an update.
-  podManagementPolicy: OrderedReady
+  # One voter alone never becomes ready, so the second must not wait for it.
+  podManagementPolicy: Parallel
+  # A rolling update could then stop a voter while another is down. Use the script ../registry/update-voters.
   updateStrategy:
-    type: RollingUpdate
-  # Time for a new node to receive its share of the workers before the next one leaves.
-  minReadySeconds: 15
+    type: OnDelete
   selector:
     matchLabels:
       app.kubernetes.io/name: roster
@@ -68,7 +67,7 @@ spec:
         fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
-      # On separate machines, one failure interrupts only the workers of one node.
+      # On separate machines, one failure takes only one voter, and the workers of one node.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -81,7 +80,7 @@ spec:
       containers:
         - name: roster
           image: roster
-          args: [node]
+          args: [node, --wait-for-quorum]
           env:
             - name: ROSTER_NAME
               valueFrom:
@@ -94,6 +93,7 @@ spec:
             - {name: ROSTER_LISTEN_BIND, value: 0.0.0.0}
             - {name: ROSTER_ADMIN_BIND, value: 0.0.0.0}
             - {name: ROSTER_CLUSTER_SEEDS, value: "roster-headless:7001"}
+            - {name: ROSTER_QUORUM_VOTERS, value: "roster-0,roster-1,roster-2"}
             - {name: ROSTER_CLUSTER_SECRET_FILE, value: /etc/roster/secrets/secret}
             - {name: ROSTER_ADMIN_TOKEN_FILE, value: /etc/roster/secrets/token}
             - {name: ROSTER_CLUSTER_CERTS, value: /etc/roster/tls}
@@ -115,8 +115,9 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 60
+          # The disruption budget counts ready pods. A voter that cannot vote, as with a full disk, must not be one.
           readinessProbe:
-            httpGet: {path: /health/ready, port: admin, scheme: HTTPS}
+            httpGet: {path: "/health/ready?voting=1", port: admin, scheme: HTTPS}
             periodSeconds: 3
             timeoutSeconds: 2
             failureThreshold: 3
@@ -177,7 +178,7 @@ spec:
           requests:
             storage: 1Gi
 ---
-# Evictions take one node at a time, so that the others can take over its workers.
+# Evictions take one node at a time, so that the others keep the quorum and take over its workers.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# Turns ../kubernetes/roster.yaml into a registry of three voters, with TLS and without a database.
+# Turns ../kubernetes/roster.yaml into a registry, with an HTTP port and without a database.
 # It needs the secrets roster, roster-http and roster-tls: see docs/operations/kubernetes.md.
 #
 #   kubectl apply -k deploy/registry
@@ -16,10 +16,6 @@ patches:
       metadata:
         name: roster
       spec:
-        # One voter alone never becomes ready, so the second must not wait for it.
-        podManagementPolicy: Parallel
-        # A rolling update would then stop a voter while another is down. Use the script update-voters.
-        updateStrategy: {type: OnDelete}
         template:
           spec:
             # The loss of a machine with two voters would stop all grants, so this needs three machines.
@@ -32,12 +28,7 @@ patches:
                         app.kubernetes.io/name: roster
             containers:
               - name: roster
-                args: [node, --wait-for-quorum]
-                # The disruption budget counts ready pods. A voter that cannot vote, as with a full disk, must not be one.
-                readinessProbe:
-                  httpGet: {path: "/health/ready?voting=1", port: admin, scheme: HTTPS}
                 env:
-                  - {name: ROSTER_QUORUM_VOTERS, value: "roster-0,roster-1,roster-2"}
                   # The prefixes of the names and locks that clients with a certificate may own.
                   - {name: ROSTER_CLUSTER_CLIENT_OWNS, value: "*"}
                   - {name: ROSTER_HTTP_BIND, value: 0.0.0.0}

@@ -55,8 +55,17 @@ class ComposeIT {
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "c"})
   void a_node_of_the_registry_is_one_of_three_voters(String name) throws IOException {
-    new NodeEnvironment(root).assertVoter(ComposeFile.REGISTRY.variables(name));
+    new NodeEnvironment(root).assertRegistry(ComposeFile.REGISTRY.variables(name));
     assertThat(ComposeFile.REGISTRY.service(name).get("volumes"))
+        .map(JsonNode::asText)
+        .contains("data-" + name + ":/var/lib/roster");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b", "c"})
+  void so_is_a_node_of_the_shop(String name) throws IOException {
+    new NodeEnvironment(root).assertVoter(options(name));
+    assertThat(service(name).get("volumes"))
         .map(JsonNode::asText)
         .contains("data-" + name + ":/var/lib/roster");
   }

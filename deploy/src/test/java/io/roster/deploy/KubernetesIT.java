@@ -173,7 +173,11 @@ class KubernetesIT {
                 "127.0.0.1",
                 "roster.admin.port",
                 0));
-    var local = options.withPorts(0, 0, 0).withStore("jdbc:sqlite:" + root.resolve("roster.db"));
+    var local =
+        options
+            .withPorts(0, 0, 0)
+            .withQuorum("roster-0")
+            .withStore("jdbc:sqlite:" + root.resolve("roster.db"));
 
     try (var node = RosterNode.builder(local).start()) {
       assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
@@ -211,7 +215,7 @@ class KubernetesIT {
 
   /** The script .ci/kubernetes applies the whole overlay. */
   @Test
-  void the_overlay_makes_the_pod_one_of_three_voters(@TempDir Path files) throws IOException {
+  void the_overlay_makes_the_pod_a_registry(@TempDir Path files) throws IOException {
     var yaml = new YAMLMapper();
     var overlay = yaml.readTree(Files.readString(Path.of("registry/kustomization.yaml")));
     var variables = variables();
@@ -223,10 +227,16 @@ class KubernetesIT {
       }
     }
 
-    new NodeEnvironment(files).assertVoter(variables);
-    // One voter alone is never ready, so an ordered start would block after a full stop.
-    assertThat(overlay.at("/patches/0/patch").asText())
-        .contains("podManagementPolicy: Parallel", "updateStrategy: {type: OnDelete}");
+    new NodeEnvironment(files).assertRegistry(variables);
+  }
+
+  /** One voter alone is never ready, so an ordered start would block after a full stop. */
+  @Test
+  void the_pods_are_voters_that_start_in_parallel() {
+    new NodeEnvironment(root).assertVoter(options(Map.of()));
+    assertThat(set.getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
+    assertThat(set.getSpec().getUpdateStrategy().getType()).isEqualTo("OnDelete");
+    assertThat(container.getArgs()).contains("--wait-for-quorum");
   }
 
   @Test
@@ -236,7 +246,7 @@ class KubernetesIT {
     var patch = yaml.readTree(overlay.at("/patches/0/patch").asText());
     var apart = patch.findPath("requiredDuringSchedulingIgnoredDuringExecution").path(0);
 
-    assertThat(patch.findPath("readinessProbe").at("/httpGet/path").asText())
+    assertThat(container.getReadinessProbe().getHttpGet().getPath())
         .isEqualTo("/health/ready?voting=1");
     assertThat(apart.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
     assertThat(apart.at("/labelSelector/matchLabels"))

@@ -46,7 +46,7 @@ record NodeEnvironment(Path root) {
   }
 
   /** Asserts that the node serves clients as one of {@code roster cluster} does, but with TLS. */
-  void assertVoter(Map<String, String> variables) throws IOException {
+  void assertRegistry(Map<String, String> variables) throws IOException {
     for (var variable : variables.entrySet()) {
       if (variable.getKey().endsWith("_FILE")) {
         writeSecret(variable.getValue());
@@ -56,15 +56,19 @@ record NodeEnvironment(Path root) {
     }
     var options = read(variables, Map.of("roster.listen.advertise", "192.0.2.7"));
 
-    assertThat(options.quorumVoters()).hasSize(3).contains(options.name());
+    assertVoter(options);
     assertThat(options.seeds()).isNotEmpty();
-    assertThat(options.dataDirectory()).contains(resolve("/var/lib/roster"));
     assertThat(options.clientOwns()).containsExactly("*");
     assertThat(options.security().certificates()).isPresent();
     assertThat(options.storeUrl()).isEmpty();
     assertThat(variables)
         .containsEntry("ROSTER_HTTP_BIND", "0.0.0.0")
         .containsEntry("ROSTER_HTTP_PORT", "7401");
+  }
+
+  void assertVoter(NodeOptions options) {
+    assertThat(options.quorumVoters()).hasSize(3).contains(options.name());
+    assertThat(options.dataDirectory()).contains(resolve("/var/lib/roster"));
   }
 
   /** How long a service manager must wait after SIGTERM. */

@@ -21,18 +21,19 @@ import org.junit.jupiter.api.io.TempDir;
 class SystemdIT {
 
   private static final Path UNIT = Path.of("systemd/roster.service").toAbsolutePath();
-  private static final Path VOTER = Path.of("registry/systemd.conf");
+  private static final Path REGISTRY = Path.of("registry/systemd.conf");
 
   @TempDir Path root;
 
   @Test
-  void a_node_accepts_the_environment_and_has_time_to_leave() throws IOException {
+  void a_voter_accepts_the_environment_and_has_time_to_leave() throws IOException {
     var files = new NodeEnvironment(root);
     files.writeSecret("/etc/roster/secret");
     files.writeCertificates("/etc/roster/certs");
 
     var options = files.read(variables(UNIT), Map.of("roster.listen.advertise", "192.0.2.7"));
 
+    files.assertVoter(options);
     assertThat(options.security().certificates()).isPresent();
     assertThat(
             values(UNIT, "TimeoutStopSec")
@@ -42,11 +43,11 @@ class SystemdIT {
   }
 
   @Test
-  void the_drop_in_makes_the_node_one_of_three_voters() throws IOException {
+  void the_drop_in_makes_the_node_a_registry() throws IOException {
     var variables = new HashMap<>(variables(UNIT));
-    variables.putAll(variables(VOTER));
+    variables.putAll(variables(REGISTRY));
 
-    new NodeEnvironment(root).assertVoter(variables);
+    new NodeEnvironment(root).assertRegistry(variables);
     assertThat(values(UNIT, "StateDirectory")).containsExactly("roster");
   }
 
@@ -54,7 +55,7 @@ class SystemdIT {
   @Requires(Requirement.SYSTEMD)
   void systemd_accepts_every_line_and_rates_the_exposure_below_two() throws Exception {
     installAndVerify(UNIT, "roster.service");
-    installAndVerify(VOTER, "roster.service.d/registry.conf");
+    installAndVerify(REGISTRY, "roster.service.d/registry.conf");
     Program.run("systemd-analyze", "security", "--offline=true", "--threshold=19", UNIT.toString());
   }
 
@@ -67,9 +68,9 @@ class SystemdIT {
     };
 
     installAndVerify(UNIT, "roster.service");
-    assertThat(Program.run(dump)).contains("After: roster.service");
-    installAndVerify(VOTER, "roster.service.d/registry.conf");
-    assertThat(Program.run(dump)).doesNotContain("After: roster.service");
+    assertThat(Program.run(dump))
+        .contains("Wants: roster.service")
+        .doesNotContain("After: roster.service");
   }
 
   private void installAndVerify(Path file, String target) throws Exception {
