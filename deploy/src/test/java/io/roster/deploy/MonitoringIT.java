@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.google.common.io.Resources;
 import io.roster.core.identity.NodeName;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.RosterNode;
+import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.health.internal.SickNodes;
@@ -122,14 +122,22 @@ class MonitoringIT {
       node.worker(type, "one").call(Ping::new, TIMEOUT).orElseThrow();
       var sick = Map.of(new NodeName("b"), Set.of(Symptom.NO_UDP));
       SickNodes.of(node.system()).publish(new Diagnosis(sick, Set.of()));
-      var metrics = URI.create("http://" + HostPort.of(node.adminAddress()) + "/metrics");
+      var admin = AdminClient.local(HostPort.of(node.adminAddress()));
       return await()
           .atMost(TIMEOUT)
           .until(
-              () -> Resources.readLines(metrics.toURL(), UTF_8),
+              () -> scrape(admin),
               lines ->
                   lines.contains(
                       "roster_member_sick{member=\"b\",node=\"a\",symptom=\"no_udp\"} 1.0"));
+    }
+  }
+
+  private static List<String> scrape(AdminClient admin) throws IOException {
+    var request = URI.create(admin.address() + "/metrics").toURL().openConnection();
+    request.setRequestProperty("Authorization", "Bearer " + admin.token());
+    try (var body = request.getInputStream()) {
+      return new String(body.readAllBytes(), UTF_8).lines().toList();
     }
   }
 }

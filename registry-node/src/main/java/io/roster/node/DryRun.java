@@ -13,6 +13,7 @@ import io.roster.net.rpc.Rpc;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.NodeSecrets;
 import io.roster.node.config.internal.IpAddresses;
 import io.roster.node.config.internal.NoStoreException;
 import io.roster.node.config.internal.Preflight;
@@ -52,6 +53,7 @@ record DryRun(NodeOptions options, Preflight preflight) {
     preflight.check(
         Topic.CERTIFICATES,
         () -> options.security().certificates().ifPresent(Certificates::requireNode));
+    preflight.check(Topic.TOKENS, () -> NodeSecrets.check(options.security()));
     options.dataDirectory().ifPresent(this::checkData);
     preflight.check(Topic.DATA, () -> VoterDirectory.check(options, VoterDirectory.of(options)));
     checkStore();

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.carrier.Carriers;
 import io.roster.core.internal.carrier.ContextLoader;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
@@ -11,7 +12,6 @@ import io.roster.net.internal.entry.ClientRebalancer;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.membership.internal.udp.GossipMembership;
-import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.netty.NettyTransport;
@@ -21,6 +21,7 @@ import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.cluster.internal.MemberLinks;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.NodeSecrets;
 import io.roster.node.config.internal.NoStoreException;
 import io.roster.node.fleet.internal.FleetStorage;
 import io.roster.node.fleet.internal.host.storage.ConversionMarker;
@@ -83,10 +84,12 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     if (!options.hasStore()) {
       NoStoreException.throwIfStored(modules.workerTypes(), modules.jobTypes());
     }
+    var secrets = secrets();
     var database = Databases.open(options).map(opened -> stops.push("store", opened));
-    var gossipSetup = stops.push("seeds", new GossipSetup(options, database.map(Database::nodes)));
+    var gossipSetup =
+        stops.push("seeds", new GossipSetup(options, secrets, database.map(Database::nodes)));
     var system = stops.push("processes", processes(gossipSetup.chooseId()));
-    var transport = stops.push("link port", MemberLinks.bind(system.node(), options));
+    var transport = stops.push("link port", MemberLinks.bind(system.node(), options, secrets));
     transport.drawFrom(ByteBudget.of(system));
     var nameLoss = new CompletableFuture<NameLoss>();
 
@@ -102,7 +105,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
         stops.push(
             "health", new HealthPart(system, transport, gossip, gossipSetup.health()).start());
     // names, groups and workers
-    Arbiter.Starter member = () -> startMember(gossip, transport, database.isPresent());
+    Arbiter.Starter member = () -> startMember(secrets, gossip, transport, database.isPresent());
     var arbiter = stops.push("arbiter", new Arbiter(options, gossip, database.isPresent(), member));
     arbiter.startIfNeeded();
     transport.onLinks(
@@ -175,6 +178,17 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     return node;
   }
 
+  private NodeSecrets secrets() {
+    var secrets = NodeSecrets.of(options.security());
+    if (secrets.acceptsPublicSecret()) {
+      Loggers.of(NodeStarter.class)
+          .warn(
+              "{}: accepts the public secret of release 7, so every user of this machine can connect; finish the steps in CHANGELOG.md",
+              options.name());
+    }
+    return secrets;
+  }
+
   /** Until a node is ready, no load balancer brings it the holders of leases. */
   private static void endStart(RosterNode node, Handover handover) {
     try {
@@ -241,10 +255,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
   }
 
   private HazelcastArbiter startMember(
-      GossipMembership gossip, NettyTransport transport, boolean hasDatabase) throws IOException {
+      NodeSecrets secrets, GossipMembership gossip, NettyTransport transport, boolean hasDatabase)
+      throws IOException {
     var address = options.advertised(options.arbiterPort());
-    var cookie = Cookie.of(options.security().secret().keyFor("hazelcast", 32));
-    var security = new MemberSecurity(cookie, options.security().certificates());
+    var security = new MemberSecurity(secrets.hazelcastCookie(), options.security().certificates());
     var member =
         HazelcastArbiter.start(
             HazelcastOptions.of(options.cluster(), address, security)

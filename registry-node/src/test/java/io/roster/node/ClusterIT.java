@@ -27,8 +27,6 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
 import io.roster.node.fleet.WorkerStart;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,14 +76,9 @@ class ClusterIT {
               assertThat(row.protocolOldest()).isEqualTo(ClusterFeature.OLDEST);
               assertThat(row.protocolNewest()).isEqualTo(ClusterFeature.NEWEST);
             });
-    var admin = node.adminAddress();
-    var metrics =
-        URI.create("http://" + admin.getHostString() + ":" + admin.getPort() + "/metrics").toURL();
-    try (var text = metrics.openStream()) {
-      assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8))
-          .contains("roster_gossip_pings_total{node=\"observed\"} 0.0")
-          .contains("roster_views_disagree_seconds{node=\"observed\"} 0.0");
-    }
+    assertThat(AdminRequests.get(node, "/metrics"))
+        .contains("roster_gossip_pings_total{node=\"observed\"} 0.0")
+        .contains("roster_views_disagree_seconds{node=\"observed\"} 0.0");
     assertThat(node.awaitReady(TIMEOUT)).isTrue();
     assertThat(node.view().readiness().checks())
         .extracting(NodeView.Check::name)
@@ -147,7 +140,7 @@ class ClusterIT {
             .findFirst()
             .orElseThrow();
     try (var client =
-        RosterClient.builder("roster", Secret.DEVELOPMENT.text())
+        RosterClient.builder("roster")
             .address(entry.linkAddress())
             .types(MessageTypes.builder().register("counter", CounterModule.Message.class).build())
             .open()) {

@@ -1,19 +1,15 @@
 package io.roster.node;
 
+import static io.roster.node.AdminRequests.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.server.Next;
-import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.JobType;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -90,13 +86,5 @@ final class JobStatusIT {
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(get(node, path)).containsPattern(Pattern.compile(pattern)));
-  }
-
-  private static String get(RosterNode node, String path) throws Exception {
-    var request =
-        HttpRequest.newBuilder(URI.create("http://" + HostPort.of(node.adminAddress()) + path));
-    try (var http = HttpClient.newHttpClient()) {
-      return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
-    }
   }
 }

@@ -16,7 +16,6 @@ import io.roster.core.server.ServerRef;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
-import io.roster.net.options.Cookie;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.RpcResult;
 import io.roster.node.config.HostPort;
@@ -104,7 +103,7 @@ class MessageLimitsIT {
   }
 
   private static RosterClient clientOf(RosterNode node, int bytesMax) {
-    return RosterClient.builder("roster", Cookie.DEVELOPMENT)
+    return RosterClient.builder("roster")
         .address(node.linkAddress())
         .withoutDiscovery()
         .module(MODULE)

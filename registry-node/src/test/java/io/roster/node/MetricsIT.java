@@ -1,6 +1,5 @@
 package io.roster.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,12 +8,10 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,9 +94,6 @@ class MetricsIT {
   }
 
   private static String scrape(RosterNode node) throws IOException {
-    var url = URI.create("http://" + HostPort.of(node.adminAddress()) + "/metrics").toURL();
-    try (var body = url.openStream()) {
-      return new String(body.readAllBytes(), UTF_8);
-    }
+    return AdminRequests.get(node, "/metrics");
   }
 }

@@ -257,6 +257,7 @@ class OperatorCommandsIT {
   private static String post(String path, byte[] body) throws IOException, InterruptedException {
     var request =
         HttpRequest.newBuilder(URI.create("http://" + HostPort.of(node.adminAddress()) + path))
+            .header("Authorization", "Bearer " + AdminRequests.token(node))
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       var response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -1,5 +1,6 @@
 package io.roster.node;
 
+import static io.roster.node.AdminRequests.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -18,7 +19,6 @@ import io.roster.node.admin.NodeView;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.Secret;
 import io.roster.node.raftregistry.internal.handover.Handover;
 import io.roster.worker.RosterModule;
 import io.roster.worker.Worker;
@@ -26,8 +26,6 @@ import io.roster.worker.WorkerType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,7 +88,7 @@ class OptionalHazelcastIT {
     };
 
     try (var jvm = NodeJvm.start(root, environment, Main.class, command)) {
-      String admin = jvm.ready().get("admin").getAsString();
+      var admin = HostPort.parse(jvm.ready().get("admin").getAsString());
       for (String route : List.of("/doctor", "/metrics", "/members", "/picture", "/workers")) {
         assertThat(get(admin, route)).isNotEmpty();
       }
@@ -252,10 +250,7 @@ class OptionalHazelcastIT {
   }
 
   private static RosterClient clientOf(RosterNode node) {
-    return RosterClient.builder("roster", Secret.DEVELOPMENT.text())
-        .address(node.linkAddress())
-        .module(WORKERS)
-        .connect();
+    return RosterClient.builder("roster").address(node.linkAddress()).module(WORKERS).connect();
   }
 
   private static List<JsonElement> failedChecks(RosterNode node) throws IOException {
@@ -263,16 +258,6 @@ class OptionalHazelcastIT {
     return checks.getAsJsonArray().asList().stream()
         .filter(it -> !it.getAsJsonObject().get("ok").getAsBoolean())
         .toList();
-  }
-
-  private static String get(RosterNode node, String route) throws IOException {
-    return get(HostPort.of(node.adminAddress()).toString(), route);
-  }
-
-  private static String get(String admin, String route) throws IOException {
-    try (var body = URI.create("http://" + admin + route).toURL().openStream()) {
-      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-    }
   }
 
   private NodeOptions sole(String name) {

@@ -9,7 +9,6 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.client.RosterClient;
-import io.roster.net.options.Cookie;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.Worker;
@@ -80,7 +79,7 @@ class OverloadIT {
 
   private RosterClient clientOf(RosterNode node) {
     var client =
-        RosterClient.builder("roster", Cookie.DEVELOPMENT)
+        RosterClient.builder("roster")
             .address(node.linkAddress())
             .withoutDiscovery()
             .module(type)

@@ -17,7 +17,6 @@ import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.Secret;
 import io.roster.node.internal.NodeStopper;
 import io.roster.worker.RosterModule;
 import java.io.PrintWriter;
@@ -262,7 +261,7 @@ class PartsIT {
   }
 
   private static RosterClient client(RosterNode node) {
-    return RosterClient.builder("roster", Secret.DEVELOPMENT.text())
+    return RosterClient.builder("roster")
         .address(node.linkAddress())
         .types(MessageTypes.builder().register("counter", CounterModule.Message.class).build())
         .open();

@@ -1,17 +1,21 @@
 package io.roster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.client.RosterClient;
+import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.Secret;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts nodes under callers that never retry. The workers drill checks the time limit. */
 @Timeout(300)
@@ -100,6 +107,73 @@ class RollingRestartIT {
     assertThat(wrong).isEmpty();
   }
 
+  @ParameterizedTest(name = "voters: {0}")
+  @ValueSource(booleans = {false, true})
+  void no_call_fails_while_both_secrets_are_rotated(boolean hasVoters, @TempDir Path data)
+      throws Exception {
+    var old = ClusterSecurity.of(new Secret("old")).withClientSecret(new Secret("old client"));
+    var fresh = ClusterSecurity.of(new Secret("new")).withClientSecret(new Secret("new client"));
+    var options = new ArrayList<NodeOptions>();
+    for (String name : List.of("a", "b", "c")) {
+      var node =
+          NodeOptions.loopback(name).withStore("memory").withDataDirectory(data.resolve(name));
+      options.add(hasVoters ? node.withQuorum("a", "b", "c") : node);
+      launch(options.getLast().withSecurity(old));
+    }
+    awaitAllReady();
+
+    restartAll(
+        options,
+        "old client",
+        old.withSecondSecret(new Secret("new")).withSecondClientSecret(new Secret("new client")));
+    restartAll(
+        options,
+        "old client",
+        fresh.withSecondSecret(new Secret("old")).withSecondClientSecret(new Secret("old client")));
+    restartAll(options, "new client", fresh);
+
+    assertThat(wrong).isEmpty();
+    assertThatThrownBy(() -> connect("old client")).hasMessageContaining("proof of another");
+    assertThatThrownBy(() -> launch(NodeOptions.loopback("x").withSecurity(old)))
+        .hasMessageContaining("a refusal");
+  }
+
+  /** One counter runs through all rounds, so a lost state shows too. */
+  private void restartAll(List<NodeOptions> all, String clientSecret, ClusterSecurity security)
+      throws Exception {
+    isDone = false;
+    try (var client = connect(clientSecret);
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var counter = client.worker(type, "through-all-rounds");
+      threads.execute(() -> callUntilDone(_ -> counter, true, calls.get() + 1));
+      try {
+        for (NodeOptions options : all) {
+          awaitCalls();
+          nodes.removeFirst().leave();
+          launch(options.withSecurity(security));
+          awaitAllReady();
+        }
+        awaitCalls();
+      } finally {
+        isDone = true;
+      }
+    }
+  }
+
+  private void awaitAllReady() {
+    for (RosterNode node : nodes) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> node.view().readiness().ready() && node.transport().peers().size() == 2);
+    }
+  }
+
+  private RosterClient connect(String secret) {
+    var builder = RosterClient.builder("roster", secret).module(type);
+    nodes.forEach(node -> builder.address(node.linkAddress()));
+    return builder.connect();
+  }
+
   @Test
   void a_leaving_node_waits_for_the_reply_that_it_forwards_to_a_client() throws Exception {
     var handling = new CompletableFuture<Boolean>();
@@ -135,7 +209,12 @@ class RollingRestartIT {
   }
 
   private void callUntilDone(LongFunction<WorkerRef<Increment>> counter, boolean isSame) {
-    for (long number = 1; !isDone; number++) {
+    callUntilDone(counter, isSame, 1);
+  }
+
+  private void callUntilDone(
+      LongFunction<WorkerRef<Increment>> counter, boolean isSame, long first) {
+    for (long number = first; !isDone; number++) {
       long began = System.nanoTime();
       var result = counter.apply(number).call(Increment::new, TIMEOUT);
       longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
@@ -157,10 +236,15 @@ class RollingRestartIT {
   }
 
   private RosterNode start(NodeOptions options) throws Exception {
-    var seeds = nodes.stream().map(node -> HostPort.of(node.gossipAddress())).toList();
-    var node = RosterNode.start(options.withSeeds(seeds), type);
-    nodes.add(node);
+    var node = launch(options);
     assertThat(node.awaitReady(TIMEOUT)).isTrue();
+    return node;
+  }
+
+  private RosterNode launch(NodeOptions options) throws Exception {
+    var seeds = nodes.stream().map(node -> HostPort.of(node.gossipAddress())).toList();
+    var node = RosterNode.builder(options.withSeeds(seeds)).module(type).start();
+    nodes.add(node);
     return node;
   }
 }

@@ -11,7 +11,6 @@ import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.Secret;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.time.Duration;
@@ -32,7 +31,7 @@ class TracingIT {
     try (var a = start("a");
         var b = start("b", HostPort.of(a.gossipAddress()));
         var client =
-            RosterClient.builder("roster", Secret.DEVELOPMENT.text())
+            RosterClient.builder("roster")
                 .address(a.linkAddress())
                 .types(
                     MessageTypes.builder().register("counter", CounterModule.Message.class).build())

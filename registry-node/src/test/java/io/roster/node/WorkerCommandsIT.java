@@ -34,7 +34,12 @@ class WorkerCommandsIT {
       assertThat(run(node, "send w counter.Get")).contains("use call");
       assertThat(run(node, "workers")).contains("runs on").containsPattern("w +counter +a +a");
       assertThat(run(node, "whereis w")).startsWith(pid + " on a");
-      assertThat(run(node, "page")).isEqualTo("http://" + HostPort.of(node.adminAddress()) + "/");
+      assertThat(run(node, "page"))
+          .isEqualTo(
+              "http://"
+                  + HostPort.of(node.adminAddress())
+                  + "/#token="
+                  + AdminRequests.token(node));
       assertThat(run(node, "kill w")).isEqualTo("killed " + pid);
     }
   }

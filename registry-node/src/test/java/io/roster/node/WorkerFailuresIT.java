@@ -1,5 +1,6 @@
 package io.roster.node;
 
+import static io.roster.node.AdminRequests.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,10 +16,6 @@ import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -138,13 +135,5 @@ final class WorkerFailuresIT {
     assertThat(Main.run(out, out, "workers", "--admin=" + HostPort.of(node.adminAddress())))
         .isZero();
     return text.toString();
-  }
-
-  private static String get(RosterNode node, String path) throws Exception {
-    var request =
-        HttpRequest.newBuilder(URI.create("http://" + HostPort.of(node.adminAddress()) + path));
-    try (var http = HttpClient.newHttpClient()) {
-      return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
-    }
   }
 }

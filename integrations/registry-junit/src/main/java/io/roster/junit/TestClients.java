@@ -2,7 +2,6 @@ package io.roster.junit;
 
 import io.roster.net.client.RosterClient;
 import io.roster.net.internal.call.ClientPlatform;
-import io.roster.net.options.Cookie;
 import io.roster.net.transport.ClientDialer;
 import io.roster.worker.RosterModule;
 import java.net.InetSocketAddress;
@@ -35,7 +34,8 @@ final class TestClients implements AutoCloseable {
   }
 
   RosterClient connect(TestNode first, List<RosterModule> modules) {
-    var builder = RosterClient.builder("test", Cookie.DEVELOPMENT).address("127.0.0.1", 0);
+    var builder =
+        RosterClient.builder("test", "in memory, nothing checks it").address("127.0.0.1", 0);
     modules.forEach(builder::module);
     var dialer = new Dialer(first);
     var client = builder.openOn(new ClientPlatform(dialer, dialer.inbox, dialer.inbox, clock));

@@ -67,8 +67,9 @@ final class ClientBeans {
     if (certs.isPresent()) {
       return RosterClient.builder(cluster, certs.get());
     }
-    var secret = Cookie.of(secret(settings).orElse(Cookie.DEVELOPMENT));
-    return RosterClient.builder(LinkOptions.of(cluster, secret));
+    return secret(settings)
+        .map(secret -> RosterClient.builder(LinkOptions.of(cluster, Cookie.of(secret))))
+        .orElseGet(() -> RosterClient.builder(cluster));
   }
 
   /** Accepts the units of a node's option. But as elsewhere in Spring, 32MB means 32MiB. */

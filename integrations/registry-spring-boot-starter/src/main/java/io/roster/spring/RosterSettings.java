@@ -2,6 +2,7 @@ package io.roster.spring;
 
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.input.OptionNames;
+import io.roster.net.internal.input.Placeholders;
 import io.roster.net.internal.input.Quantities;
 import java.time.Duration;
 import java.util.Collection;
@@ -14,9 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
@@ -62,7 +66,25 @@ record RosterSettings(Environment environment) {
   private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("roster");
 
   <T> Optional<T> get(String key, Bindable<T> type) {
-    return Optional.ofNullable(Binder.get(environment).bind(key, type).orElse(null));
+    var lenient = new PropertySourcesPlaceholdersResolver(environment);
+    var binder =
+        new Binder(
+            ConfigurationPropertySources.get(environment),
+            value -> resolved(key, lenient.resolvePlaceholders(value)));
+    try {
+      return Optional.ofNullable(binder.bind(key, type).orElse(null));
+    } catch (BindException e) {
+      throw e.getCause() instanceof RosterStartupException refusal ? refusal : e;
+    }
+  }
+
+  /** Spring's binder keeps a placeholder that it cannot resolve. */
+  private static @Nullable Object resolved(String key, @Nullable Object value) {
+    try {
+      return value instanceof String text ? Placeholders.refuseIn(text) : value;
+    } catch (IllegalArgumentException e) {
+      throw new RosterStartupException("option " + key + ": " + e.getMessage());
+    }
   }
 
   Optional<String> text(String key) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.common.collect.Sets;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.roster.net.internal.input.OptionNames;
@@ -52,6 +53,23 @@ class NodePropertiesTest {
     assertThat(options.seeds()).map(HostPort::toString).containsExactly("a:1", "b:2");
     assertThat(options.forgetAfter()).isEqualTo(Duration.ofHours(2));
     assertThat(options.roles()).containsExactly("x", "y");
+  }
+
+  @Test
+  void no_property_takes_an_unresolved_placeholder_for_its_value() {
+    for (String key : Sets.union(OptionsReader.defaults().keySet(), RosterSettings.STARTER_KEYS)) {
+      var environment = new StandardEnvironment();
+      Map<String, Object> file = Map.of(key, "hunter2${inner}", "inner", "${NOT_SET}");
+      environment.getPropertySources().addLast(new MapPropertySource("file", file));
+
+      assertThatThrownBy(() -> new RosterSettings(environment).text(key))
+          .isInstanceOf(RosterStartupException.class)
+          .hasMessageContainingAll(key, "a placeholder for NOT_SET")
+          .hasMessageNotContaining("hunter2");
+    }
+    assertThatThrownBy(
+            () -> read(Map.of("roster.name", "a", "roster.roles[0]", "${NOT_SET}"), Map.of()))
+        .hasMessageContainingAll("roster.roles", "NOT_SET");
   }
 
   @Test

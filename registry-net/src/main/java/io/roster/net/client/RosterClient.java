@@ -29,6 +29,7 @@ import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.dns.HostLookups;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserAddresses;
+import io.roster.net.internal.input.UserSecret;
 import io.roster.net.internal.input.UserValues;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.topic.TopicListeners;
@@ -141,17 +142,27 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   }
 
   /**
-   * Connects to nodes that run with the development defaults: on this machine, without a secret.
-   * Use {@link #builder} for any other cluster.
+   * Connects to the cluster {@code roster}, whose nodes this user has started without a secret. Use
+   * {@link #builder} for any other cluster.
    *
    * @param addresses {@code host:port} of one or more nodes' link ports, separated by commas
    * @param modules the modules of the nodes, for their message types
    * @throws UncheckedIOException if no node accepts the client within ten seconds
    */
   public static RosterClient connect(String addresses, RosterModule... modules) {
-    var builder = builder("roster", Cookie.DEVELOPMENT).addresses(addresses);
+    var builder = builder("roster").addresses(addresses);
     List.of(modules).forEach(builder::module);
     return builder.connect();
+  }
+
+  /**
+   * Starts building a client for nodes that this user has started without a secret. Like them, it
+   * uses the secret in {@code ~/.roster/secret}, and generates that file if there is none.
+   *
+   * @throws IllegalArgumentException if other users can read the file, or it cannot be created
+   */
+  public static Builder builder(String cluster) {
+    return builder(LinkOptions.of(cluster, Cookie.of(UserSecret.ofThisUser().get())));
   }
 
   /** Starts building a client that authenticates with the client secret, without encryption. */

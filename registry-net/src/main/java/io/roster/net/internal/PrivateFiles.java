@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Writes files that only their owner can read, and that survive a power failure. A change is on the
@@ -76,6 +78,22 @@ public final class PrivateFiles {
     try (var channel = AsynchronousFileChannel.open(path, mode)) {
       channel.force(true);
     }
+  }
+
+  /** Creates an empty file for a library that would let everyone read it. Keeps an existing one. */
+  public static void createIfAbsent(Path file) throws IOException {
+    if (isPosix(file) && Files.notExists(file)) {
+      // Unlike createFile, this follows a symbolic link, and allows a concurrent creation.
+      Files.newByteChannel(
+              file,
+              Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+          .close();
+    }
+  }
+
+  public static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   public static Path folderOf(Path file) {

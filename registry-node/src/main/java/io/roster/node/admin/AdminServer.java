@@ -27,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -64,8 +63,8 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Opens the port. If the cluster has a secret or the node a token, requests need a token: the
-   * configured one, or one that is generated here for the {@link TokenFile}.
+   * Opens the port. Requests need a token: a configured one, or the one that is generated here for
+   * the {@link TokenFile}.
    *
    * @throws BindException if the port is in use or the address is not local
    */
@@ -73,12 +72,11 @@ public final class AdminServer implements AutoCloseable {
     var security = options.security();
     var bind = options.admin();
     var tls = security.certificates().filter(_ -> !bind.getAddress().isLoopbackAddress());
-    boolean isOpen = options.adminToken().isEmpty() && security.secret().isDevelopment();
-    Optional<String> generated = isOpen ? Optional.empty() : Optional.of(HttpTokens.random());
-    var tokens =
-        Stream.concat(
-            Stream.of(options.adminToken()).filter(token -> !token.isEmpty()), generated.stream());
-    var guard = new RequestGuard(tokens.toList(), tls.isPresent() && !options.adminAllowsHttp());
+    String generated = HttpTokens.random();
+    var tokens = List.of(options.adminToken(), generated);
+    var guard =
+        new RequestGuard(
+            tokens, options.metricsToken(), tls.isPresent() && !options.adminAllowsHttp());
     var javalin =
         new HttpSocket(bind, tls, CONNECTIONS_MAX)
             .open(
@@ -87,9 +85,7 @@ public final class AdminServer implements AutoCloseable {
                 "administration",
                 config -> configure(config, guard, routes));
     return new AdminServer(
-        javalin,
-        generated.flatMap(
-            token -> write(new InetSocketAddress(bind.getAddress(), javalin.port()), token)));
+        javalin, write(new InetSocketAddress(bind.getAddress(), javalin.port()), generated));
   }
 
   public int port() {

@@ -4,23 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Strings;
 import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.roster.node.http.internal.HttpSocket;
-import java.net.InetAddress;
-import java.net.URI;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes requests and refuses cross-origin ones. If the node has tokens, all paths except the
- * health checks and the empty page need one. Otherwise the Host header must name this machine,
- * which stops DNS rebinding.
+ * Authorizes requests and refuses cross-origin ones. All paths except the health checks and the
+ * empty page need a token. An empty token allows nothing.
  *
+ * @param tokens allow every request
+ * @param metricsToken allows only {@code GET /metrics}
  * @param tls whether requests from other machines must be encrypted
  */
-record RequestGuard(List<String> tokens, boolean tls) {
+record RequestGuard(List<String> tokens, String metricsToken, boolean tls) {
 
   static final long BODY_BYTES_MAX = 1 << 20;
 
@@ -32,9 +31,6 @@ record RequestGuard(List<String> tokens, boolean tls) {
       refuse(413, "expected a body of at most " + BODY_BYTES_MAX + " bytes, got: more");
     }
     var host = context.header("Host");
-    if (tokens.isEmpty() && !namesThisMachine(host)) {
-      refuse(403, "expected localhost as the host of a request without token, got: " + host);
-    }
     var origin = context.header("Origin");
     // A proxy may have terminated TLS, so the scheme is not compared.
     if (origin != null && !origin.replaceFirst("^https?://", "").equals(host)) {
@@ -46,7 +42,13 @@ record RequestGuard(List<String> tokens, boolean tls) {
   }
 
   void requireToken(Context context) {
-    if (!tokens.isEmpty() && !carriesToken(context)) {
+    if (carries(context, metricsToken)) {
+      if (!context.method().equals(HandlerType.GET) || !context.path().equals("/metrics")) {
+        refuse(
+            403,
+            "expected the admin token, got: the metrics token, which allows only GET /metrics");
+      }
+    } else if (tokens.stream().noneMatch(token -> carries(context, token))) {
       refuse(
           401,
           "expected the node's token as Authorization: Bearer, got: "
@@ -64,24 +66,9 @@ record RequestGuard(List<String> tokens, boolean tls) {
         || path.equals("/health/ready");
   }
 
-  private boolean carriesToken(Context context) {
+  private static boolean carries(Context context, String token) {
     var given = Strings.nullToEmpty(context.header("Authorization")).getBytes(UTF_8);
-    return tokens.stream()
-        .anyMatch(token -> MessageDigest.isEqual(given, ("Bearer " + token).getBytes(UTF_8)));
-  }
-
-  static boolean namesThisMachine(@Nullable String host) {
-    if (host == null) {
-      return false;
-    }
-    try {
-      var name = Strings.nullToEmpty(URI.create("http://" + host).getHost());
-      return name.equals("localhost")
-          || (name.startsWith("[") && InetAddress.ofLiteral(name).isLoopbackAddress())
-          || name.matches("127(\\.\\d{1,3}){3}");
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    return !token.isEmpty() && MessageDigest.isEqual(given, ("Bearer " + token).getBytes(UTF_8));
   }
 
   private static void refuse(int status, String message) {

@@ -1,20 +1,18 @@
 package io.roster.node.admin;
 
 import io.roster.net.internal.PrivateFiles;
+import io.roster.net.internal.UserFolder;
 import io.roster.node.config.internal.IpAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A file with the token of a running node, readable only by the node's user. That user's commands
@@ -23,11 +21,10 @@ import java.util.stream.Stream;
  * <p>An attacker may have created the folder or file, so symbolic links and other owners are
  * refused.
  *
- * <p>The home directory is preferred, because cleaners delete old files from {@code /tmp}. The
- * token is generated at each start and is never the configured one: after a crash the file stays,
- * and another user could listen on the port for a command that sends it. Machines that share a home
- * directory and a loopback port overwrite each other's file, and need a configured token. A Unix
- * socket with peer credentials would not work for a browser.
+ * <p>The token is generated at each start and is never the configured one: after a crash the file
+ * stays, and another user could listen on the port for a command that sends it. Machines that share
+ * a home directory and a loopback port overwrite each other's file, and need a configured token. A
+ * Unix socket with peer credentials would not work for a browser.
  *
  * @hidden Internal: public only for Roster's own packages.
  */
@@ -47,7 +44,7 @@ public final class TokenFile implements AutoCloseable {
 
   /** Writes to the first usable folder, and replaces the file of an earlier node. */
   static TokenFile write(InetSocketAddress admin, String token) throws IOException {
-    return write(folders(), admin, token);
+    return write(UserFolder.candidates(), admin, token);
   }
 
   static TokenFile write(List<Path> folders, InetSocketAddress admin, String token)
@@ -68,7 +65,7 @@ public final class TokenFile implements AutoCloseable {
   }
 
   public static Optional<String> find(InetSocketAddress admin) {
-    return find(folders(), admin);
+    return find(UserFolder.candidates(), admin);
   }
 
   static Optional<String> find(List<Path> folders, InetSocketAddress admin) {
@@ -92,16 +89,6 @@ public final class TokenFile implements AutoCloseable {
     }
   }
 
-  /** A service or container may have no writable home directory. */
-  private static List<Path> folders() {
-    return Stream.of(
-            Path.of(System.getProperty("user.home"), ".roster"),
-            Path.of(
-                System.getProperty("java.io.tmpdir"), "roster-" + System.getProperty("user.name")))
-        .filter(Path::isAbsolute)
-        .toList();
-  }
-
   /** Local commands use loopback to reach a node that listens on all interfaces. */
   private static List<String> names(InetSocketAddress admin) {
     var address = IpAddresses.plain(admin.getAddress());
@@ -112,22 +99,8 @@ public final class TokenFile implements AutoCloseable {
   }
 
   private static void replace(Path folder, String name, String token) throws IOException {
+    var fresh = UserFolder.draft(folder, name, token);
     try {
-      Files.createDirectory(folder);
-    } catch (FileAlreadyExistsException e) {
-      // The owner is checked below.
-    }
-    // A temporary file is created with owner-only permissions.
-    var fresh = Files.createTempFile(folder, name, ".new");
-    try {
-      if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
-          || !Files.getOwner(folder).equals(Files.getOwner(fresh))) {
-        throw new IOException("expected a folder of " + Files.getOwner(fresh) + ", got: " + folder);
-      }
-      if (isPosix(folder)) {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-      }
-      Files.writeString(fresh, token + "\n");
       PrivateFiles.rename(fresh, folder.resolve(name));
     } finally {
       Files.deleteIfExists(fresh);
@@ -151,12 +124,8 @@ public final class TokenFile implements AutoCloseable {
   /** If we can read an owner-only file, we are its owner or root. */
   private static boolean isPrivate(Path folder, Path file) throws IOException {
     return Files.getOwner(folder).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))
-        && (!isPosix(file)
+        && (!PrivateFiles.isPosix(file)
             || Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS)
                 .equals(PosixFilePermissions.fromString("rw-------")));
-  }
-
-  private static boolean isPosix(Path path) {
-    return Files.getFileAttributeView(path, PosixFileAttributeView.class) != null;
   }
 }

@@ -32,7 +32,7 @@ final class ConfigFile {
   private static final Logger LOG = Loggers.of(ConfigFile.class);
   private static final int BYTES_MAX = 1 << 20;
   private static final Pattern LIKE_YAML = Pattern.compile("(?m)^roster:\\h*(#.*)?$(?!\\s*\\{)");
-  private static final Pattern LIKE_SYNTAX = Pattern.compile("\\s#|\\$\\{");
+  private static final Pattern LIKE_COMMENT = Pattern.compile("\\s#");
   private static final Pattern INCLUDE = Pattern.compile("(?m)^([^#\\n]*[{,])?\\s*include\\s");
   private static final Pattern SECRET = Pattern.compile("(?i)secret|token|password");
   private static final Pattern INDEXED = Pattern.compile("(.*?)(?:\\[(\\d{1,9})]|\\.(\\d{1,9}))");
@@ -101,9 +101,9 @@ final class ConfigFile {
     var values = new TreeMap<String, Object>();
     var lists = new TreeMap<String, TreeMap<Integer, String>>();
     for (String name : properties.stringPropertyNames()) {
-      if (LIKE_SYNTAX.matcher(properties.getProperty(name)).find()) {
+      if (LIKE_COMMENT.matcher(properties.getProperty(name)).find()) {
         LOG.warn(
-            "option {}: a properties file has no variables, and no comments after a value; the whole text is the value",
+            "option {}: a properties file has no comments after a value; the whole text is the value",
             name);
       }
       var item = INDEXED.matcher(name);

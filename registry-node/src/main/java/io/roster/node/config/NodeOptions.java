@@ -7,6 +7,7 @@ import com.google.common.collect.Range;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.patience.PatientTests;
 import io.roster.core.process.Limits;
+import io.roster.net.internal.input.Placeholders;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.membership.internal.discovery.SeedName;
 import io.roster.node.config.internal.IpAddresses;
@@ -44,7 +45,7 @@ public final class NodeOptions {
     List<HostPort> seeds = List.of();
     List<String> srvNames = List.of();
     Optional<HostPort> dnsServer = Optional.empty();
-    ClusterSecurity security = ClusterSecurity.DEVELOPMENT;
+    ClusterSecurity security = ClusterSecurity.DEFAULT;
     List<String> clientOwns = List.of();
     Preset preset = Preset.LOOPBACK;
     Duration forgetAfter = Duration.ofDays(1);
@@ -59,6 +60,7 @@ public final class NodeOptions {
 
     InetSocketAddress admin = new InetSocketAddress(bind, 0);
     String adminToken = "";
+    String metricsToken = "";
     boolean adminAllowsHttp;
     Optional<InetSocketAddress> http = Optional.empty();
     Optional<Path> httpTokensFile = Optional.empty();
@@ -105,6 +107,9 @@ public final class NodeOptions {
         || values.http.filter(http -> !http.getAddress().isLoopbackAddress()).isPresent()) {
       values.security.requireFitOutsideLoopback();
     }
+    checkArgument(
+        values.metricsToken.isEmpty() || !values.metricsToken.equals(values.adminToken),
+        "expected a metrics token that differs from the admin token, got: the same");
     if (values.publishedPort != 0) {
       checkPublishedPorts(values);
     }
@@ -126,7 +131,7 @@ public final class NodeOptions {
   }
 
   /**
-   * The defaults: loopback, any free ports and the development secret.
+   * The defaults: loopback, any free ports, and the secret that is generated for the user.
    *
    * @param name unique in the cluster
    * @param seeds gossip addresses of nodes to join; none starts a new cluster
@@ -265,7 +270,14 @@ public final class NodeOptions {
 
   /** Sets a fixed bearer token for the admin port. Empty means none. */
   public NodeOptions withAdminToken(String token) {
-    return with(next -> next.adminToken = token);
+    return with(next -> next.adminToken = Placeholders.refuseIn(token));
+  }
+
+  /**
+   * Sets a bearer token that allows only {@code GET /metrics}, for Prometheus. Empty means none.
+   */
+  public NodeOptions withMetricsToken(String token) {
+    return with(next -> next.metricsToken = Placeholders.refuseIn(token));
   }
 
   /** Lets other machines use the admin port without TLS, although the node has certificates. */
@@ -562,6 +574,10 @@ public final class NodeOptions {
 
   public String adminToken() {
     return values.adminToken;
+  }
+
+  public String metricsToken() {
+    return values.metricsToken;
   }
 
   public boolean adminAllowsHttp() {

@@ -12,6 +12,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueType;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.Limits;
+import io.roster.net.internal.input.Placeholders;
 import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserValues;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -159,7 +159,8 @@ public final class OptionsReader {
                 port("roster.listen.gossip-port"),
                 port("roster.listen.link-port"),
                 port("roster.listen.arbiter-port")),
-        it -> it.withAdminToken(token()),
+        it -> token("roster.admin.token", it::withAdminToken),
+        it -> token("roster.admin.metrics-token", it::withMetricsToken),
         it -> it.withAdminHttpAllowed(isTrue("roster.admin.allow-http")));
   }
 
@@ -177,8 +178,8 @@ public final class OptionsReader {
 
   private static ClusterSecurity withStandInSecret(ClusterSecurity it) {
     var secret = new Secret("x".repeat(Secret.CHARACTERS_MIN));
-    return new ClusterSecurity(
-        secret, Optional.empty(), it.certificates(), it.unencrypted(), it.gossipKeyFile());
+    return ClusterSecurity.of(secret)
+        .withEncryption(it.certificates(), it.unencrypted(), it.gossipKeyFile());
   }
 
   private NodeOptions withHttp(NodeOptions options) {
@@ -200,7 +201,10 @@ public final class OptionsReader {
 
   private NodeOptions withStore(NodeOptions options) {
     String url = UserValues.unquoted(exactText("roster.store"));
-    return read("roster.store", "a URL", _ -> url.isEmpty() ? options : options.withStore(url))
+    return read(
+            "roster.store",
+            "a URL",
+            _ -> url.isEmpty() ? options : options.withStore(Placeholders.refuseIn(url)))
         .withStoreUser(text("roster.store-user"));
   }
 
@@ -208,7 +212,7 @@ public final class OptionsReader {
     String key = "roster.store-password";
     return isInFile(key, exactText(key))
         ? path(key + "-file", options::withStorePasswordFile)
-        : options.withStorePassword(Secrets.of(key, exactText(key)));
+        : options.withStorePassword(textOrFile(key));
   }
 
   private NodeOptions withAddresses(NodeOptions options) {
@@ -235,10 +239,11 @@ public final class OptionsReader {
   /** A dry run replaces an unusable secret or certificate, or the addresses would miss it too. */
   private ClusterSecurity security() {
     var secret =
-        preflight
-            .option(this::secret)
-            .orElseGet(() -> withStandInSecret(ClusterSecurity.DEVELOPMENT));
-    var secrets = apply(this::withClientSecret, secret);
+        preflight.option(this::secret).orElseGet(() -> withStandInSecret(ClusterSecurity.DEFAULT));
+    var second = withSecret(secret, "roster.cluster.second-secret", secret::withSecondSecret);
+    var client = withSecret(second, "roster.cluster.client-secret", second::withClientSecret);
+    var secrets =
+        withSecret(client, "roster.cluster.second-client-secret", client::withSecondClientSecret);
     var encrypted =
         preflight.option(() -> withEncryption(secrets)).orElseGet(secrets::withoutEncryption);
     return apply(this::withGossipKeyFile, encrypted);
@@ -246,15 +251,19 @@ public final class OptionsReader {
 
   private ClusterSecurity secret() {
     var secret = textOrFile("roster.cluster.secret");
-    return secret.isEmpty() ? ClusterSecurity.DEVELOPMENT : ClusterSecurity.of(new Secret(secret));
+    return secret.isEmpty() ? ClusterSecurity.DEFAULT : ClusterSecurity.of(new Secret(secret));
   }
 
-  private ClusterSecurity withClientSecret(ClusterSecurity security) {
-    String key = "roster.cluster.client-secret";
-    var secret = textOrFile(key);
-    return secret.isEmpty()
-        ? security
-        : read(key, "a string", _ -> security.withClientSecret(new Secret(secret)));
+  private ClusterSecurity withSecret(
+      ClusterSecurity present, String key, Function<Secret, ClusterSecurity> setter) {
+    return apply(
+        _ -> {
+          var secret = textOrFile(key);
+          return secret.isEmpty()
+              ? present
+              : read(key, "a string", _ -> setter.apply(new Secret(secret)));
+        },
+        present);
   }
 
   private ClusterSecurity withEncryption(ClusterSecurity security) {
@@ -386,14 +395,14 @@ public final class OptionsReader {
   }
 
   /** An HTTP header cannot keep the spaces around a token. */
-  private String token() {
-    return textOrFile("roster.admin.token", exactText("roster.admin.token").trim());
+  private NodeOptions token(String key, Function<String, NodeOptions> setter) {
+    return read(key, "a string", _ -> setter.apply(textOrFile(key, exactText(key).trim())));
   }
 
   private String textOrFile(String key, String value) {
     return isInFile(key, value)
         ? path(key + "-file", path -> Secrets.in(key + "-file", path))
-        : Secrets.of(key, value);
+        : read(key, "a string", _ -> Secrets.of(key, value));
   }
 
   private boolean isInFile(String key, String value) {

@@ -3,7 +3,7 @@ package io.roster.node.config;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.hash.Hashing;
-import io.roster.net.options.Cookie;
+import io.roster.net.internal.input.Placeholders;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -13,15 +13,21 @@ public record Secret(String text) {
   /** The minimum length outside loopback. */
   public static final int CHARACTERS_MIN = 16;
 
-  /** The default on loopback. It is public and gives no protection. */
-  public static final Secret DEVELOPMENT = new Secret(Cookie.DEVELOPMENT);
+  /** The default of release 7. Everyone knows it, so a node uses it only if it is told to. */
+  private static final String PUBLIC = "roster-development-only";
 
   public Secret {
     checkArgument(!text.isEmpty(), "expected a secret, got: nothing");
+    Placeholders.refuseIn(text);
   }
 
-  public boolean isDevelopment() {
-    return equals(DEVELOPMENT);
+  /** The secret that a cluster on the defaults of release 7 has until it is rotated. */
+  static Secret ofRelease7() {
+    return new Secret(PUBLIC);
+  }
+
+  boolean isPublic() {
+    return text.equals(PUBLIC);
   }
 
   /** Derives a key of up to 32 bytes: the HMAC-SHA-256 of {@code purpose} under this secret. */
@@ -32,6 +38,6 @@ public record Secret(String text) {
 
   @Override
   public String toString() {
-    return isDevelopment() ? "secret(development)" : "secret(set)";
+    return "secret(set)";
   }
 }

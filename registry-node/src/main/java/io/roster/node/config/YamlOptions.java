@@ -18,7 +18,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 /**
  * Reads options from YAML as a Spring application has them: nested or dotted keys, and {@code
  * ${VARIABLE}} or {@code ${VARIABLE:default}}. It constructs no objects, so a value such as {@code
- * no}, {@code 010} or {@code 100.000} keeps its text.
+ * no}, {@code 010} or {@code 100.000} keeps its text. So does the placeholder of an unset variable,
+ * which {@link OptionsReader} refuses unless another source overrides it.
  */
 final class YamlOptions {
 
@@ -102,10 +103,7 @@ final class YamlOptions {
         .replaceAll(
             found -> {
               String value = environment.getOrDefault(found.group(1), found.group(2));
-              if (value == null) {
-                throw malformed(node, "the variable " + found.group(1) + " is not exported");
-              }
-              return Matcher.quoteReplacement(value);
+              return Matcher.quoteReplacement(value == null ? found.group() : value);
             });
   }
 

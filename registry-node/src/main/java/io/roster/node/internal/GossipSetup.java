@@ -26,6 +26,7 @@ import io.roster.net.wire.ClusterFeature;
 import io.roster.node.config.GossipKeyFile;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.NodeSecrets;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.health.internal.protocol.HealthSettings;
@@ -56,9 +57,6 @@ public final class GossipSetup implements AutoCloseable {
   /** Short, because a voter that has moved from a dead host waits it out. */
   private static final Duration VOTER_TIMEOUT = Duration.ofMillis(500);
 
-  /** What the development secret gives in the cluster "roster". It is as public as that secret. */
-  private static final String DEVELOPMENT_KEY = "PKi1Ur2bHj5vxvQxnZngO+tU5/HrzmRmyPQplFTiSqs=";
-
   private final NodeOptions options;
   private final Optional<NodeMemory> memory;
   private final Supplier<Keyring> configuredKeys;
@@ -71,15 +69,19 @@ public final class GossipSetup implements AutoCloseable {
   private volatile Supplier<Set<NodeName>> list = Set::of;
 
   /** {@code table} lists further seeds. */
-  public GossipSetup(NodeOptions options, Optional<NodeTable> table) throws IOException {
+  public GossipSetup(NodeOptions options, NodeSecrets secrets, Optional<NodeTable> table)
+      throws IOException {
     this.table = table;
     this.options = options;
     memory =
         options.dataDirectory().map(folder -> new NodeMemory(folder, options.name()).checked());
     remembered = memory.map(NodeMemory::addresses).orElse(List.of());
-    configuredKeys = configuredKeys(options);
+    configuredKeys = configuredKeys(options, secrets);
     // Rotated keys take precedence over the configured ones.
-    var rotated = memory.flatMap(NodeMemory::keyring);
+    var rotated =
+        memory
+            .flatMap(NodeMemory::keyring)
+            .map(it -> secrets.withoutPublicKey(it, options.cluster()));
     rotated.ifPresent(
         keys -> LOG.info("using gossip keys from the data directory: {}", keys.keys()));
     keyring = rotated.orElseGet(configuredKeys);
@@ -90,16 +92,12 @@ public final class GossipSetup implements AutoCloseable {
    * Rereads a key file each time, as a restart would. Derives a key only once, because that is
    * slow.
    */
-  static Supplier<Keyring> configuredKeys(NodeOptions options) {
+  private static Supplier<Keyring> configuredKeys(NodeOptions options, NodeSecrets secrets) {
     var file = options.security().gossipKeyFile();
     if (file.isPresent()) {
       return () -> GossipKeyFile.read(file.get());
     }
-    var secret = options.security().secret();
-    var derived =
-        secret.isDevelopment() && options.cluster().equals("roster")
-            ? Keyring.parse(List.of(DEVELOPMENT_KEY))
-            : Keyring.fromPassphrase(secret.text(), options.cluster());
+    var derived = secrets.gossipKeys(options.cluster());
     return () -> derived;
   }
 
@@ -123,7 +121,7 @@ public final class GossipSetup implements AutoCloseable {
     var choice = incarnations.choose(options.name(), memory, seeds.find(), SEED_TIMEOUT);
     if (choice.isRejected()) {
       throw new IllegalArgumentException(
-          "expected nodes of cluster \"%s\" with the same secret and gossip keys at the seeds, got: a refusal from %s"
+          "expected nodes of cluster \"%s\" with the same secret and gossip keys at the seeds, got: a refusal from %s. Pass their secret with --secret-file. If they were given none, run as their user, or pass their file ~/.roster/secret. If they run release 7 without a secret, follow the steps in CHANGELOG.md"
               .formatted(
                   options.cluster(), choice.refusedBy().stream().map(HostPort::of).toList()));
     }

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.common.internal.meters.NodeMeters;
-import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.Secret;
 import io.roster.node.log.internal.LogHealth;
 import java.io.IOException;
 import java.net.BindException;
@@ -33,7 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class AdminServerIT {
 
-  private static final NodeOptions OPTIONS = NodeOptions.loopback("a");
+  private static final NodeOptions OPTIONS =
+      NodeOptions.loopback("a").withAdminToken("right").withMetricsToken("reader");
 
   private final FixedNodeView view = new FixedNodeView();
   private volatile Optional<LogHealth> log = Optional.empty();
@@ -72,6 +71,7 @@ class AdminServerIT {
     try (var listing = AdminServer.start(OPTIONS, routes)) {
       var connection =
           URI.create("http://127.0.0.1:" + listing.port() + "/all").toURL().openConnection();
+      connection.setRequestProperty("Authorization", "Bearer right");
       connection.setReadTimeout(30_000);
       try (var body = connection.getInputStream()) {
         hasBegun.complete("last");
@@ -128,7 +128,7 @@ class AdminServerIT {
     assertThat(
             ask(
                 "POST /shop/orders HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-                    + "Transfer-Encoding: chunked\r\n\r\n"
+                    + "Authorization: Bearer right\r\nTransfer-Encoding: chunked\r\n\r\n"
                     + chunk.repeat(17)
                     + "0\r\n\r\n"))
         .contains("413");
@@ -203,47 +203,55 @@ class AdminServerIT {
   }
 
   @Test
-  void pages_of_other_origins_and_rebound_names_are_refused() throws IOException {
-    assertThat(ask(request("/members", "Host: evil.example"))).contains("403");
+  void pages_of_other_origins_are_refused() throws IOException {
     assertThat(ask(request("/members", "Host: localhost\r\nOrigin: http://evil.example")))
         .contains("403");
   }
 
   @Test
-  void with_a_token_everything_but_health_and_the_empty_page_needs_it() throws IOException {
-    server.close();
-    server = AdminServer.start(admin(0, "right"), routes());
-
-    assertThat(get("/members")).contains("401").doesNotContain("right");
+  void everything_but_health_and_the_empty_page_needs_it() throws IOException {
+    assertThat(anonymous("/members")).contains("401").doesNotContain("right");
     assertThat(ask(request("/members", "Host: any\r\nAuthorization: Bearer wrong")))
         .contains("401");
     assertThat(ask(request("/members", "Host: any\r\nAuthorization: Bearer right")))
         .contains("200 OK");
-    assertThat(get("/health/ready")).contains("200 OK");
+    assertThat(anonymous("/health/ready")).contains("200 OK");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET /metrics, 200",
+    "POST /metrics, 403",
+    "GET /metrics/../members, 403",
+    "GET /members, 403",
+    "GET /export, 403",
+    "GET /shop/orders, 403",
+    "POST /shop/orders, 403"
+  })
+  void the_metrics_token_reads_only_the_metrics(String request, int status) throws IOException {
+    String headers = "Host: a\r\nAuthorization: Bearer reader\r\nConnection: close\r\n\r\n";
+
+    assertThat(ask(request + " HTTP/1.1\r\n" + headers)).startsWith("HTTP/1.1 " + status);
   }
 
   @Test
   void the_files_of_the_page_need_no_token_and_allow_no_inline_script() throws IOException {
-    server.close();
-    server = AdminServer.start(admin(0, "right"), routes());
-
     for (var path : PageFiles.PATHS) {
-      assertThat(get(path).split("\r\n\r\n", 2)[0])
+      assertThat(anonymous(path).split("\r\n\r\n", 2)[0])
           .contains("200 OK", "Content-Security-Policy: default-src 'self';")
           .doesNotContain("unsafe");
     }
-    assertThat(get("/page/../verdict")).doesNotContain("200 OK");
-    assertThat(get("/verdict")).contains("401");
+    assertThat(anonymous("/page/../verdict")).doesNotContain("200 OK");
+    assertThat(anonymous("/verdict")).contains("401");
   }
 
   @Test
-  void with_a_secret_the_node_writes_a_generated_token_to_a_file() throws IOException {
+  void by_default_only_the_generated_token_in_the_users_file_is_accepted() throws IOException {
     server.close();
-    var options = OPTIONS.withSecurity(ClusterSecurity.of(new Secret("a secret")));
-    server = AdminServer.start(options, routes());
+    server = AdminServer.start(NodeOptions.loopback("a"), routes());
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
 
-    assertThat(get("/members")).contains("401");
+    assertThat(anonymous("/members")).contains("401");
     assertThat(TokenFile.find(address))
         .hasValueSatisfying(
             token ->
@@ -285,6 +293,10 @@ class AdminServerIT {
   }
 
   private String get(String path) throws IOException {
+    return ask(request(path, "Host: localhost\r\nAuthorization: Bearer right"));
+  }
+
+  private String anonymous(String path) throws IOException {
     return ask(request(path, "Host: localhost:" + server.port()));
   }
 

@@ -19,19 +19,7 @@ class RequestGuardTest {
   })
   void with_certificates_only_this_machine_may_use_plain_http(
       boolean certificates, boolean encrypted, String from, boolean refused) {
-    assertThat(new RequestGuard(List.of("t"), certificates).needsTls(encrypted, from))
+    assertThat(new RequestGuard(List.of("t"), "", certificates).needsTls(encrypted, from))
         .isEqualTo(refused);
-  }
-
-  @ParameterizedTest(name = "{0}: {1}")
-  @CsvSource({
-    "127.0.1.1:7201, true",
-    "[::1]:7201, true",
-    "[0:0:0:0:0:0:0:1]:7201, true",
-    "[2001:db8::1]:7201, false",
-    "[::1].example.org, false",
-  })
-  void every_spelling_of_loopback_names_this_machine(String host, boolean expected) {
-    assertThat(RequestGuard.namesThisMachine(host)).isEqualTo(expected);
   }
 }

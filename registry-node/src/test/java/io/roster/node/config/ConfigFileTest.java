@@ -127,9 +127,9 @@ class ConfigFileTest {
     assertThat(options.weight()).isEqualTo(2);
   }
 
-  @ParameterizedTest
-  @CsvSource({"/var/roster # data", "/var/${POD}"})
-  void a_property_keeps_what_looks_like_syntax_and_logs_a_warning(String path) throws IOException {
+  @Test
+  void a_property_keeps_what_looks_like_a_comment_and_logs_a_warning() throws IOException {
+    String path = "/var/roster # data";
     try (var log = new LogLines(ConfigFile.class)) {
       var options = read("node.properties", "roster.name=a\nroster.data-dir=" + path);
 
@@ -187,7 +187,7 @@ class ConfigFileTest {
           conf       | roster.cluster.seeds = "http://a:1"  | not a URL
           conf       | roster { dataDir = a, data-dir = b } | one spelling of the key
           yaml       | roster:~  weight: 1~  weight: 2      | line 3: roster.weight is set twice
-          yaml       | roster:~  weight: ${WEIGHT}          | line 2: the variable WEIGHT
+          yaml       | roster:~  weight: ${WEIGHT}          | a placeholder for WEIGHT
           yaml       | roster: &all~  cluster: *all         | at most 8 levels
           yaml       | - roster                             | expected lines of KEY: VALUE
           yaml       | roster.ready-within: 5s              | Only a Spring application has it

@@ -39,7 +39,7 @@ class OptionsReaderTest {
           .containsExactly(7001, 7101, 7301);
       assertThat(options.admin().getPort()).isEqualTo(7201);
       assertThat(options.preset()).isEqualTo(Preset.LOOPBACK);
-      assertThat(options.security().secret().isDevelopment()).isTrue();
+      assertThat(options.security().secret()).isEmpty();
       assertThat(options.forgetAfter()).isEqualTo(Duration.ofDays(1));
       assertThat(options.withPorts(0, 0, 0))
           .usingRecursiveComparison()
@@ -93,7 +93,7 @@ class OptionsReaderTest {
       var options =
           read(Map.of(), Map.of("roster.name", "a", "roster.cluster.secret-file", file.toString()));
 
-      assertThat(options.security().secret()).isEqualTo(new Secret("sixteen characters or more"));
+      assertThat(options.security().secret()).contains(new Secret("sixteen characters or more"));
     }
   }
 

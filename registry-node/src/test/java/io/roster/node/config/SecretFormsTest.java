@@ -148,6 +148,8 @@ class SecretFormsTest {
   private static List<String> secrets(Path config, Map<String, String> environment) {
     var options = OptionsReader.layered(config, environment, Map.of("roster.name", "a")).node();
     return List.of(
-        options.security().secret().text(), options.adminToken(), options.storePassword());
+        options.security().secret().orElseThrow().text(),
+        options.adminToken(),
+        options.storePassword());
   }
 }

@@ -7,6 +7,7 @@ import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
+import io.roster.node.AdminRequests;
 import io.roster.node.LogLines;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
@@ -17,8 +18,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,8 +117,7 @@ class MissingCopiesIT {
   }
 
   private static double copies(RosterNode node) throws IOException {
-    var metrics = URI.create("http://" + HostPort.of(node.adminAddress()) + "/metrics");
-    try (var text = new Scanner(metrics.toURL().openStream(), StandardCharsets.UTF_8)) {
+    try (var text = new Scanner(AdminRequests.get(node, "/metrics"))) {
       var sample = text.findAll("\nroster_memory_store_copies\\S* (\\S+)").findFirst();
       return Double.parseDouble(sample.orElseThrow().group(1));
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.internal.patience.PatientTests;
 import io.roster.net.membership.GossipOptions;
-import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
 import java.nio.file.Path;
@@ -30,16 +29,6 @@ class GossipSetupTest {
 
     assertThat(GossipSetup.timing(options))
         .isEqualTo(preset(preset).withForgetAfter(Duration.ofDays(3)));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"roster,''", "shop,''", "roster,a-secret-of-more-than-32-characters"})
-  void the_key_is_the_one_that_the_secret_and_the_cluster_give(String cluster, String secret) {
-    var options =
-        read(Map.of("roster.name", "a", "roster.cluster.secret", secret)).withCluster(cluster);
-
-    assertThat(GossipSetup.configuredKeys(options).get().ids())
-        .isEqualTo(Keyring.fromPassphrase(options.security().secret().text(), cluster).ids());
   }
 
   private static GossipOptions preset(String preset) {

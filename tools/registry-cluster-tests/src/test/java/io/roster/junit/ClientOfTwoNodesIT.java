@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.net.client.RosterClient;
-import io.roster.net.options.Cookie;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
@@ -34,7 +33,7 @@ class ClientOfTwoNodesIT {
                 NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withStore("memory"))
             .module(words.perId)
             .start();
-    var builder = RosterClient.builder("roster", Cookie.DEVELOPMENT).module(words.perId);
+    var builder = RosterClient.builder("roster").module(words.perId);
     try (var client = builder.address(a.linkAddress()).withoutDiscovery().open()) {
       assertThat(a.awaitReady(Scripted.TIMEOUT) && b.awaitReady(Scripted.TIMEOUT)).isTrue();
       await().atMost(Scripted.TIMEOUT).until(() -> isLinked(a) && isLinked(b));

@@ -10,7 +10,6 @@ import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
-import io.roster.net.options.Cookie;
 import io.roster.node.RosterNode;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
@@ -95,7 +94,7 @@ class ClientRebalancingIT {
 
     User(String name) {
       this.name = name;
-      var builder = RosterClient.builder("roster", Cookie.DEVELOPMENT).module(words.perId);
+      var builder = RosterClient.builder("roster").module(words.perId);
       nodes.forEach(it -> builder.address(it.linkAddress()));
       client = builder.open();
       assertThat(client.awaitConnected(TIMEOUT)).isTrue();

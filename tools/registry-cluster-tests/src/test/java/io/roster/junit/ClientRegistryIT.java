@@ -14,7 +14,6 @@ import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
-import io.roster.net.options.Cookie;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.node.RosterNode;
@@ -150,7 +149,7 @@ class ClientRegistryIT {
   private static RosterClient connectToFirst(RosterNode first, RosterNode second) {
     while (true) {
       var client =
-          RosterClient.builder("roster", Cookie.DEVELOPMENT)
+          RosterClient.builder("roster")
               .address(first.linkAddress())
               .address(second.linkAddress())
               .open();
@@ -273,10 +272,7 @@ class ClientRegistryIT {
 
   private RosterClient connect(RosterNode node) {
     clients.add(
-        RosterClient.builder("roster", Cookie.DEVELOPMENT)
-            .module(new Hello())
-            .address(node.linkAddress())
-            .open());
+        RosterClient.builder("roster").module(new Hello()).address(node.linkAddress()).open());
     assertThat(clients.getLast().awaitConnected(TIMEOUT)).isTrue();
     return clients.getLast();
   }

@@ -4,7 +4,6 @@ import static io.roster.junit.stored.Diary.DEADLINE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.Gson;
 import io.roster.core.identity.NodeName;
 import io.roster.junit.stored.DirectoryRecorder;
 import io.roster.junit.stored.Samples;
@@ -13,6 +12,8 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.internal.crypto.GossipKey;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.KeyListing;
+import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Preset;
 import io.roster.node.fleet.internal.NodeFleet;
@@ -23,8 +24,6 @@ import io.roster.node.log.wire.LogCodec;
 import io.roster.testkit.internal.FreePorts;
 import io.roster.worker.RosterModule;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -160,10 +159,7 @@ class ReleasedDirectoriesIT {
     return StoredLog.read("a", Files.readAllBytes(folder.resolve("a/log-a/log")));
   }
 
-  private static KeyListing keys(RosterNode node) throws IOException {
-    var url = URI.create("http://127.0.0.1:" + node.adminAddress().getPort() + "/keys").toURL();
-    try (var in = new InputStreamReader(url.openStream(), StandardCharsets.UTF_8)) {
-      return new Gson().fromJson(in, KeyListing.class);
-    }
+  private static KeyListing keys(RosterNode node) {
+    return AdminClient.local(HostPort.of(node.adminAddress())).value("/keys", KeyListing.class);
   }
 }

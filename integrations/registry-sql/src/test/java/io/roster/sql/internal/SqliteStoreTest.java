@@ -10,7 +10,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,15 @@ class SqliteStoreTest extends SqlStoreContract {
         options().withStore("jdbc:sqlite:" + folder.resolve("no/x.db")), "does not exist");
     assertRefused(options().withStore("jdbc:sqlite:" + folder), "got: a folder");
     assertRefused(options().withStore("jdbc:sqlite:" + text), "not a database");
+  }
+
+  @Test
+  void only_the_owner_can_open_the_files_of_a_new_database() throws IOException {
+    for (String suffix : List.of("", "-wal", "-shm", "-turns")) {
+      assertThat(Files.getPosixFilePermissions(folder.resolve("roster.db" + suffix)))
+          .as(suffix)
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
   }
 
   @Test

@@ -26,7 +26,7 @@ public final class OptionNames {
   /** The variables of the launcher, the log, other commands and the build. */
   private static final Pattern OTHER_VARIABLES =
       Pattern.compile(
-          "ROSTER_(ADMIN|AOT|CONNECT|TOKEN|JAVA_OPTS|LOG_LEVEL.*|TRACE|REQUIRE|BASE_IMAGE)");
+          "ROSTER_(ADMIN|AOT|CONNECT|TOKEN|JAVA_OPTS|LOG_LEVEL.*|TRACE|REQUIRE|BASE_IMAGE|USER_FOLDER)");
 
   /** Kubernetes sets these for each service whose name begins with roster. */
   private static final Pattern SERVICE_VARIABLES =

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
  *
  * <p>Any character can belong to a secret, and nodes that disagree on one cannot form a cluster. So
  * only a leading byte order mark and the spaces around a file's line are dropped. What else looks
- * accidental causes a warning.
+ * accidental causes a warning, and a placeholder is refused.
  */
 public final class Secrets {
 
@@ -55,14 +55,12 @@ public final class Secrets {
   }
 
   private static String checked(String option, String secret) {
+    Placeholders.refuseIn(secret);
     if (!UserValues.unquoted(secret).equals(secret)) {
       LOG.warn(
           "option {}: the value has quotes, spaces, a line end or an invisible character around it,"
               + " and they count as part of it",
           option);
-    }
-    if (secret.matches("\\$\\{.*}")) {
-      LOG.warn("option {}: the value looks like a variable, but it is used as it is", option);
     }
     if (secret.indexOf('\uFFFD') >= 0) {
       LOG.warn(

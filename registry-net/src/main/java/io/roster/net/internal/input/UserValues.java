@@ -37,7 +37,7 @@ public final class UserValues {
         "expected UTF-8, got: another encoding, such as Latin-1, in \"%s\"; save files as UTF-8, and"
             + " use a UTF-8 locale (LC_ALL=C.UTF-8) for flags and variables",
         value);
-    return unquoted(value);
+    return Placeholders.refuseIn(unquoted(value));
   }
 
   /** Like {@link #text}, but never fails. */

@@ -12,11 +12,11 @@ import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.nodes.Nodes;
-import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.NodeSecrets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -45,12 +45,11 @@ public final class MemberLinks implements Nodes.Network, Transport.LinkListener,
   }
 
   /** Binds the link port. It serves no connections before {@link #open}. */
-  public static NettyTransport bind(NodeId id, NodeOptions options) throws IOException {
+  public static NettyTransport bind(NodeId id, NodeOptions options, NodeSecrets secrets)
+      throws IOException {
     var security = options.security();
-    var links = LinkOptions.of(options.cluster(), Cookie.of(security.secret().text()));
-    if (security.clientSecret().isPresent()) {
-      links = links.withClientCookie(Cookie.of(security.clientSecret().get().text()));
-    }
+    var links = LinkOptions.of(options.cluster(), secrets.linkCookie());
+    links = secrets.clientCookie().map(links::withClientCookie).orElse(links);
     links = links.withLimits(links.limits().withFrameBytesMax(options.messageBytesMax()));
     links = security.certificates().map(links::withCertificates).orElse(links);
     return NettyTransport.bind(

@@ -43,7 +43,7 @@ final class SecretProof {
     send(wire, GREETING, own);
     var theirs = receive(wire, CHALLENGE);
     send(wire, PROOF, secret.prove(DIALLER, own, theirs));
-    if (!secret.verifies(receive(wire, PROOF), ACCEPTOR, own, theirs)) {
+    if (secret.verify(receive(wire, PROOF), ACCEPTOR, own, theirs).isEmpty()) {
       throw wrongSecret();
     }
   }
@@ -52,10 +52,11 @@ final class SecretProof {
     var theirs = receive(wire, GREETING);
     var own = nonce();
     send(wire, CHALLENGE, own);
-    if (!secret.verifies(receive(wire, PROOF), DIALLER, theirs, own)) {
-      throw wrongSecret();
-    }
-    send(wire, PROOF, secret.prove(ACCEPTOR, theirs, own));
+    Cookie shared =
+        secret
+            .verify(receive(wire, PROOF), DIALLER, theirs, own)
+            .orElseThrow(SecretProof::wrongSecret);
+    send(wire, PROOF, shared.prove(ACCEPTOR, theirs, own));
   }
 
   static void refuse(Wire wire, String reason) throws IOException {

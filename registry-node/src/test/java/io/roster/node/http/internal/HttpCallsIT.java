@@ -16,6 +16,7 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.rpc.RemoteFunction;
+import io.roster.node.AdminRequests;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
@@ -138,7 +139,7 @@ class HttpCallsIT {
         RosterNode.start(
             options("a").withSeeds(List.of(HostPort.of(b.gossipAddress()))).withWeight(0), module);
     user = PortUser.of(client, a.httpAddress().orElseThrow()).withToken(token);
-    admin = PortUser.of(client, a.adminAddress());
+    admin = PortUser.of(client, a.adminAddress()).withToken(AdminRequests.token(a));
   }
 
   private NodeOptions options(String name) {

@@ -20,6 +20,7 @@ import io.roster.junit.internal.TemporaryDisk;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
+import io.roster.node.AdminRequests;
 import io.roster.node.NodeMode;
 import io.roster.node.RosterNode;
 import io.roster.node.common.internal.json.JsonMessages;
@@ -86,8 +87,7 @@ class HttpRegistryIT {
     node =
         mode()
             .start(
-                options("a")
-                    .withSecurity(ClusterSecurity.DEVELOPMENT.withCertificates(certificates)));
+                options("a").withSecurity(ClusterSecurity.DEFAULT.withCertificates(certificates)));
     client = HttpClient.newBuilder().sslContext(certificates.context()).build();
     stranger =
         new PortUser(
@@ -361,7 +361,10 @@ class HttpRegistryIT {
   }
 
   private List<String> adminPage(String query) {
-    Response page = PortUser.of(client, node.adminAddress()).send("GET /" + query);
+    Response page =
+        PortUser.of(client, node.adminAddress())
+            .withToken(AdminRequests.token(node))
+            .send("GET /" + query);
     assertThat(page.status()).isEqualTo(200);
     return groups("\"(?:name|lock)\": ?\"(.*?)\"", page.text());
   }

@@ -54,6 +54,7 @@ record BenchCluster(RosterNode node, JvmCluster others) implements AutoCloseable
     var joined =
         others.start(
             JvmLaunch.of(name, BenchNode.class.getName(), arguments)
+                .withUsersHome()
                 .withJvmOptions(JvmKind.NODE.withHeap(1_024)));
     var _ = joined.awaitReady(TIMEOUT);
   }

@@ -8,6 +8,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.junit.stored.Samples.Put;
 import io.roster.junit.stored.Samples.Title;
 import io.roster.node.RosterNode;
+import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -101,6 +103,9 @@ public final class DirectoryRecorder {
     var request =
         HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + node.adminAddress().getPort() + path))
+            .header(
+                "Authorization",
+                "Bearer " + AdminClient.local(HostPort.of(node.adminAddress())).token())
             .method(method, HttpRequest.BodyPublishers.ofString(body));
     try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();

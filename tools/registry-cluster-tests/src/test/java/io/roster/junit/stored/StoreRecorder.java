@@ -25,6 +25,8 @@ import io.roster.junit.stored.Diary.Write;
 import io.roster.junit.stored.Samples.Put;
 import io.roster.junit.stored.Samples.Title;
 import io.roster.node.RosterNode;
+import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.config.HostPort;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.worker.RosterModule;
 import java.io.IOException;
@@ -185,7 +187,10 @@ public record StoreRecorder(String store, Path folder, Instant time) {
 
   private static String get(RosterNode node, String path) throws IOException {
     var url = URI.create("http://127.0.0.1:" + node.adminAddress().getPort() + path).toURL();
-    try (var in = url.openStream()) {
+    var request = url.openConnection();
+    request.setRequestProperty(
+        "Authorization", "Bearer " + AdminClient.local(HostPort.of(node.adminAddress())).token());
+    try (var in = request.getInputStream()) {
       return new String(in.readAllBytes(), UTF_8);
     }
   }

@@ -119,16 +119,24 @@ public record JvmLaunch(
     return new JvmLaunch(name, mainClass, arguments, options, place);
   }
 
+  /** Shares the generated secret and admin tokens with this JVM and the user's commands. */
+  public JvmLaunch withUsersHome() {
+    return withJvmOptions(List.of("-Duser.home=" + System.getProperty("user.home")));
+  }
+
   public JvmLaunch withPlace(Place elsewhere) {
     return new JvmLaunch(name, mainClass, arguments, jvmOptions, elsewhere);
   }
 
-  /** A killed node leaves its admin token behind, so {@code home} replaces the user's home. */
+  /**
+   * A killed node leaves its admin token behind, so by default {@code home} replaces the user's
+   * home.
+   */
   public ChildJvm jvm(Path home) {
     return new ChildJvm()
         .inherit("--add-", "--enable-native-access", "--sun-misc-unsafe-memory-access")
-        .options(jvmOptions)
         .options(List.of("-Duser.home=" + home))
+        .options(jvmOptions)
         .usersCollector()
         .withhold(JvmLaunch::isSettingOfAnotherNode);
   }

@@ -3,6 +3,7 @@ package io.roster.testkit.compatibility;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.gson.JsonObject;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
@@ -50,7 +52,21 @@ final class Lab implements AutoCloseable {
   private final ChildProcesses children = ChildProcesses.open();
   private final FreePorts ports = new FreePorts();
   private final ListMultimap<String, String> jvmOptions = ArrayListMultimap.create();
+  private Round round = Round.FIRST;
   private int started;
+
+  /** The changelog's rounds of restarts, which replace the public secret of release 7. */
+  enum Round {
+    FIRST(Map.of("ROSTER_CLUSTER_SECRET", "roster-development-only")),
+    SECOND(Map.of("ROSTER_CLUSTER_SECOND_SECRET", "roster-development-only")),
+    LAST(Map.of());
+
+    private final ImmutableMap<String, String> variables;
+
+    Round(Map<String, String> variables) {
+      this.variables = ImmutableMap.copyOf(variables);
+    }
+  }
 
   /** A started {@code roster node}. */
   record Node(Jvm jvm, AdminPort admin) {
@@ -117,6 +133,11 @@ final class Lab implements AutoCloseable {
     Files.writeString(options, line, StandardOpenOption.APPEND);
   }
 
+  /** Applies to the nodes of the current build that start afterwards. */
+  void enter(Round next) {
+    round = next;
+  }
+
   /** These nodes, if they start afterwards, reach each other through the result. */
   RelayNetwork openNetwork(List<String> nodes) throws IOException {
     var network = RelayNetwork.open(Maps.toMap(nodes, ports::of));
@@ -149,7 +170,7 @@ final class Lab implements AutoCloseable {
       arguments.add("--seeds=" + gossipAddress(seed));
     }
     var jvm = start(build, name, build.classPath(), "io.roster.node.cli.Main", arguments);
-    return new Node(jvm, new AdminPort("127.0.0.1:" + (ports.of(name) + 200)));
+    return new Node(jvm, new AdminPort("127.0.0.1:" + (ports.of(name) + 200), folder));
   }
 
   Jvm run(Build build, Class<?> main, List<String> arguments) throws IOException {
@@ -200,6 +221,9 @@ final class Lab implements AutoCloseable {
             .directory(folder.toFile())
             .redirectOutput(out.toFile())
             .redirectError(log.toFile());
+    if (build.equals(Build.current()) && arguments.contains("--name=" + name)) {
+      builder.environment().putAll(round.variables);
+    }
     return new Jvm(children.start(builder), out, log);
   }
 

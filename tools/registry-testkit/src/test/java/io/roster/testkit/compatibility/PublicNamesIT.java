@@ -127,6 +127,7 @@ class PublicNamesIT {
 
   private static NavigableSet<String> survey(Build build) throws IOException, InterruptedException {
     try (var lab = new Lab("names")) {
+      lab.enter(Lab.Round.LAST);
       var node = lab.node(build, "b");
       node.awaitReady();
       var survey = lab.run(build, NameSurvey.class, List.of(lab.gossipAddress("b")));

@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.testkit.compatibility.program.LedgerClient;
@@ -82,6 +83,52 @@ class RollingUpgradeIT {
             .doesNotHaveDuplicates()
             .containsSubsequence(acknowledged.get(worker));
       }
+    }
+  }
+
+  /** Clients of release 7 know only the public secret, so they must stop before the last round. */
+  @Test
+  void states_in_memory_survive_the_change_of_the_default_secret_and_the_way_back()
+      throws Exception {
+    startAll();
+    Load load = startLoad(ALL_TYPES, List.of());
+    restartAll(Build.current(), Lab.Round.FIRST);
+    restartAll(Build.current(), Lab.Round.SECOND);
+    load.awaitWrites(load.busy());
+    for (Jvm client : Iterables.concat(lockLoads, List.of(load.writer()))) {
+      client.process().destroyForcibly().waitFor();
+    }
+    lockLoads.clear();
+
+    restartAll(Build.current(), Lab.Round.LAST);
+
+    assertStored(Build.current(), load);
+    lab.node(release, "stranger", "a").jvm().awaitFailure("a refusal");
+
+    restartAll(Build.current(), Lab.Round.SECOND);
+    restartAll(Build.current(), Lab.Round.FIRST);
+    restartAll(release, Lab.Round.FIRST);
+
+    assertStored(release, load);
+  }
+
+  private void restartAll(Build build, Lab.Round round) throws Exception {
+    lab.enter(round);
+    for (var name : NODES) {
+      node(name).jvm().stop();
+      start(build, name);
+      awaitHealthy();
+    }
+  }
+
+  private void assertStored(Build build, Load load) throws Exception {
+    var acknowledged = load.acknowledged();
+    var stored = read(build, load.all());
+    for (var worker : load.all()) {
+      assertThat(stored.get(worker))
+          .as("%s, read by the %s client", worker, build.label())
+          .doesNotHaveDuplicates()
+          .containsAll(acknowledged.get(worker));
     }
   }
 

@@ -11,6 +11,7 @@ import io.roster.junit.internal.TemporaryDisk;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
+import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.RosterModule;
@@ -137,12 +138,14 @@ final class OperatedNodes implements AutoCloseable {
     return text.toString().strip() + (code == 0 ? "" : "\nexit " + code);
   }
 
-  static String url(RosterNode node, String path) {
-    return "http://" + HostPort.of(node.adminAddress()) + path;
+  static AdminClient admin(RosterNode node) {
+    return AdminClient.local(HostPort.of(node.adminAddress()));
   }
 
   static Response request(RosterNode node, String method, String path) throws IOException {
-    var connection = (HttpURLConnection) URI.create(url(node, path)).toURL().openConnection();
+    var connection =
+        (HttpURLConnection) URI.create(admin(node).address() + path).toURL().openConnection();
+    connection.setRequestProperty("Authorization", "Bearer " + admin(node).token());
     connection.setRequestMethod(method);
     int status = connection.getResponseCode();
     try (var body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {

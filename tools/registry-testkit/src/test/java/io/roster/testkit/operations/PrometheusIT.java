@@ -44,12 +44,16 @@ class PrometheusIT {
       await().atMost(Duration.ofMinutes(2)).ignoreExceptions();
 
   @AutoClose private final OperatedNodes nodes = new OperatedNodes();
+  private final HttpServer service = HttpServer.create();
   private @Nullable Process prometheus;
   private String api = "";
   private Path log = Path.of("");
 
+  PrometheusIT() throws IOException {}
+
   @AfterEach
   void stop() throws InterruptedException {
+    service.stop(0);
     if (prometheus != null) {
       prometheus.destroyForcibly().waitFor();
     }
@@ -63,7 +67,17 @@ class PrometheusIT {
     var seed = HostPort.of(a.gossipAddress());
     NodeOptions ofB = TemporaryDisk.ifVoter(voter("b", seed));
     var b = nodes.launch(ofB);
-    String address = HostPort.of(a.adminAddress()).toString();
+    service.createContext(
+        "/metrics",
+        exchange -> {
+          try (exchange) {
+            exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
+            exchange.sendResponseHeaders(200, -1);
+          }
+        });
+    service.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    service.start();
+    String address = HostPort.of(service.getAddress()).toString();
     start(folder, HostPort.of(a.httpAddress().orElseThrow()));
 
     var _ = a.announce("services/bad", Map.of("address", "no address"));

@@ -3,12 +3,12 @@ package io.roster.testkit.operations;
 import static io.roster.testkit.operations.OperatedNodes.BRIEF;
 import static io.roster.testkit.operations.OperatedNodes.BUSY;
 import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
+import static io.roster.testkit.operations.OperatedNodes.admin;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
 import static io.roster.testkit.operations.OperatedNodes.get;
 import static io.roster.testkit.operations.OperatedNodes.metric;
 import static io.roster.testkit.operations.OperatedNodes.request;
 import static io.roster.testkit.operations.OperatedNodes.run;
-import static io.roster.testkit.operations.OperatedNodes.url;
 import static io.roster.testkit.operations.OperatedNodes.use;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -136,7 +136,7 @@ class StoreOutageIT {
       page.setViewportSize(1440, 900);
       page.setDefaultTimeout((double) TIMEOUT.toMillis());
       page.onPageError(problems::add);
-      page.navigate(url(a, "/"));
+      page.navigate(admin(a).page());
 
       awaitText(page, "#headline", "2 nodes are up, 1,200 workers running, 300 idle");
       awaitText(page, "#store", ":" + postgres.port());

@@ -104,7 +104,7 @@ class WrongStoreIT {
     }
     assertThat(Files.readString(output)).doesNotContain("\tat ");
     return Files.readAllLines(output).stream()
-        .filter(it -> !it.contains("no secret is set") && !it.contains("starting Roster"))
+        .filter(it -> !it.contains("starting Roster"))
         .toList();
   }
 }

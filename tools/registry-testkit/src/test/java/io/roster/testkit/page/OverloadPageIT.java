@@ -6,6 +6,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.node.RosterNode;
+import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.testkit.requirement.Requirement;
@@ -36,7 +37,7 @@ class OverloadPageIT {
         var playwright = Chromium.playwright()) {
       Page page = Chromium.open(playwright, folder, List.of("chromium"));
       page.setViewportSize(1440, 1100);
-      page.navigate("http://" + HostPort.of(a.adminAddress()));
+      page.navigate(AdminClient.local(HostPort.of(a.adminAddress())).page());
       assertThat(b.awaitReady(TIMEOUT)).isTrue();
 
       var budget = ByteBudget.of(b.system());
@@ -66,8 +67,11 @@ class OverloadPageIT {
   }
 
   private static String get(RosterNode node, String path) throws IOException {
-    try (var body =
-        URI.create("http://" + HostPort.of(node.adminAddress()) + path).toURL().openStream()) {
+    var request =
+        URI.create("http://" + HostPort.of(node.adminAddress()) + path).toURL().openConnection();
+    request.setRequestProperty(
+        "Authorization", "Bearer " + AdminClient.local(HostPort.of(node.adminAddress())).token());
+    try (var body = request.getInputStream()) {
       return new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }

@@ -2,6 +2,7 @@ package io.roster.sql.internal.sqlite;
 
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.net.internal.PrivateFiles;
 import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.sql.internal.backend.Backend;
@@ -62,8 +63,11 @@ public final class SqliteBackend implements Backend {
     checkPath(file);
     SqliteBackend backend;
     try {
-      Path real = Files.exists(file) ? file.toRealPath() : file;
-      backend = new SqliteBackend(file, location, new WriteTurns(Path.of(real + "-turns")), limits);
+      // SQLite gives its own further files the permissions of this one.
+      PrivateFiles.createIfAbsent(file);
+      Path turns = Path.of((Files.exists(file) ? file.toRealPath() : file) + "-turns");
+      PrivateFiles.createIfAbsent(turns);
+      backend = new SqliteBackend(file, location, new WriteTurns(turns), limits);
     } catch (IOException e) {
       throw Failures.notSent(location, "cannot write in its folder: " + e);
     }

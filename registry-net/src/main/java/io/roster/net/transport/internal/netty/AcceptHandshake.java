@@ -106,9 +106,10 @@ final class AcceptHandshake extends Handshake {
   private void onProof(Channel channel, Hello hello, ByteString mac) throws Failure {
     boolean isNode = hello.dialler() instanceof Dialler.Node;
     var cookie = isNode ? options.cookie() : options.cookieOfClients().orElseThrow();
-    verify(mac, cookie, DIALLER, isNode ? "the cluster's secret" : "the secret for clients");
+    var shared =
+        verify(mac, cookie, DIALLER, isNode ? "the cluster's secret" : "the secret for clients");
     finish();
-    ownProof = prove(cookie, DIALLED);
+    ownProof = prove(shared, DIALLED);
     var lane = new LaneConnection(channel, limitsFor(hello.frameBytesMax()), protocol(hello));
     if (isNode && hello.laneInfo().isData()) {
       channel.config().setAutoRead(false);

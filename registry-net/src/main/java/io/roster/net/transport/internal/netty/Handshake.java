@@ -36,6 +36,8 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";
 
+  private static final String WRONG_SECRET =
+      "proof of another. Pass that secret. If the nodes were given none, run as their user, or pass their file ~/.roster/secret";
   private static final int FRAME_BYTES_MIN = 1024;
   private static final int NONCE_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -160,11 +162,13 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
         cookie.prove(role, helloBytes.toByteArray(), challengeBytes.toByteArray()));
   }
 
-  final void verify(ByteString mac, Cookie cookie, String role, String secretName) throws Failure {
-    if (!cookie.verifies(
-        mac.toByteArray(), role, helloBytes.toByteArray(), challengeBytes.toByteArray())) {
-      throw new Failure(RefusalCode.COOKIE, "proof of " + secretName, "proof of another");
-    }
+  /** Returns the cookie that proves the peer's secret. */
+  @CanIgnoreReturnValue
+  final Cookie verify(ByteString mac, Cookie cookie, String role, String secretName)
+      throws Failure {
+    return cookie
+        .verify(mac.toByteArray(), role, helloBytes.toByteArray(), challengeBytes.toByteArray())
+        .orElseThrow(() -> new Failure(RefusalCode.COOKIE, "proof of " + secretName, WRONG_SECRET));
   }
 
   /** Raises the frame size limit and passes the channel to {@code lane}. */

@@ -18,9 +18,7 @@ public class LocalPorts {
     return !IpAddresses.refuses(new InetSocketAddress(local.host(), local.port()), TIMEOUT_MILLIS);
   }
 
-  /**
-   * The link ports of a node's members. Empty unless it replies, and is this user's or open to all.
-   */
+  /** The link ports of a node's members. Empty unless it replies, and is this user's. */
   List<Integer> linksKnownAt(HostPort admin) {
     try {
       var reply =

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Carries a fault from a subcommand, whose picocli mixin this is, to the running {@code roster
- * cluster}. Like its nodes, that trusts local programs, but no web page.
+ * cluster}. Like its nodes, that accepts only commands of its own user.
  */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before use
 final class ClusterControl {

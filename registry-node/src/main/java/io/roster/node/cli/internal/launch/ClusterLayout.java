@@ -74,7 +74,6 @@ public record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
   }
 
   public static AdminClient client(int port) {
-    // An application may give its node a secret.
     return AdminClient.local(new HostPort(HOST, port));
   }
 

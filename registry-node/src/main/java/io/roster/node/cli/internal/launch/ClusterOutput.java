@@ -33,7 +33,7 @@ record ClusterOutput(PrintWriter out, PrintWriter err, boolean isJson) {
   void ready(ClusterLayout layout, String httpToken) {
     Node first = layout.nodes().getFirst();
     String admin = first.address(Port.ADMIN);
-    String page = "http://" + admin + "/";
+    String page = ClusterLayout.client(first.port(Port.ADMIN)).page();
     String clients = layout.addresses(Port.LINK);
     String http = layout.addresses(Port.HTTP);
     String variables =
@@ -56,7 +56,7 @@ record ClusterOutput(PrintWriter out, PrintWriter err, boolean isJson) {
           roster cluster split a    # also heal, kill, pause and resume
           curl -H 'Authorization: Bearer %s' %s/v1/names
 
-        The cluster trusts every program on this machine, and Ctrl-C deletes it with its data."""
+        The cluster accepts only your own programs, and Ctrl-C deletes it with its data."""
             .formatted(page, clients, http, variables, httpToken, first.address(Port.HTTP)));
   }
 

@@ -56,7 +56,6 @@ public final class NodeCommand implements RosterCommand {
   /** A node whose voters are up gets the quorum within this time. */
   private static final Duration QUIET_WAIT = Duration.ofSeconds(6);
 
-  private static final String NO_SECRET = "no secret is set";
   private static final String NO_QUORUM = " waits for the quorum: ";
 
   @Spec private CommandSpec spec;
@@ -119,13 +118,6 @@ public final class NodeCommand implements RosterCommand {
           describeStores(e)
               .orElse(
                   options.modules().isEmpty() ? e.getMessage() : withRootCause(e.getMessage(), e)));
-    }
-    if (options.security().secret().isDevelopment()) {
-      note(
-          "roster: "
-              + NO_SECRET
-              + ", so this node listens only on loopback and trusts every"
-              + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
     }
     return run(node, stopRequested, limit);
   }
@@ -319,6 +311,6 @@ public final class NodeCommand implements RosterCommand {
 
   /** Whether a line of a node's log is a notice, although it may begin like an error. */
   static boolean isNotice(String line) {
-    return line.contains(NO_SECRET) || line.contains(NO_QUORUM);
+    return line.contains(NO_QUORUM);
   }
 }

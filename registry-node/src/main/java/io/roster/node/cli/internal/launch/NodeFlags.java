@@ -55,7 +55,12 @@ public final class NodeFlags {
             "--secret-file",
             "FILE",
             "cluster.secret-file",
-            "File with the cluster secret. Default: ROSTER_CLUSTER_SECRET."),
+            "File with the cluster secret. Default: ROSTER_CLUSTER_SECRET, or ~/.roster/secret, which is generated."),
+        flag(
+            "--second-secret-file",
+            "FILE",
+            "cluster.second-secret-file",
+            "File with another cluster secret to accept, during a rotation."),
         flag(
             "--certs",
             "DIR",
@@ -71,7 +76,12 @@ public final class NodeFlags {
             "--client-secret-file",
             "FILE",
             "cluster.client-secret-file",
-            "File with the secret for clients without a certificate. Default: ROSTER_CLUSTER_CLIENT_SECRET, or refuse them."),
+            "File with the secret for clients without a certificate. Default: ROSTER_CLUSTER_CLIENT_SECRET. A node that has only a cluster secret refuses them."),
+        flag(
+            "--second-client-secret-file",
+            "FILE",
+            "cluster.second-client-secret-file",
+            "File with another client secret to accept, during a rotation."),
         flag(
             "--gossip-key-file",
             "FILE",
@@ -81,7 +91,12 @@ public final class NodeFlags {
             "--token-file",
             "FILE",
             "admin.token-file",
-            "File with the admin token. Default: ROSTER_ADMIN_TOKEN."));
+            "File with the admin token. Default: ROSTER_ADMIN_TOKEN."),
+        flag(
+            "--metrics-token-file",
+            "FILE",
+            "admin.metrics-token-file",
+            "File with a token that can only read /metrics. Default: ROSTER_ADMIN_METRICS_TOKEN."));
   }
 
   private static List<OptionSpec.Builder> storeFlags() {

@@ -3,6 +3,7 @@ package io.roster.node.cli.internal.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Stopwatch;
+import io.roster.net.internal.UserFolder;
 import io.roster.net.internal.Waits;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.internal.console.StopSignals;
@@ -71,6 +72,9 @@ public final class ChildGroup {
   public ChildGroup(ProcessBuilder builder, List<String> words, Map<String, String> variables) {
     // It would stop the renewals, but not the command.
     StopSignals.ignoreSuspend();
+    UserFolder.candidates().stream()
+        .findFirst()
+        .ifPresent(folder -> builder.environment().put(UserFolder.VARIABLE, folder.toString()));
     guard =
         start(
             new ProcessBuilder().redirectError(ProcessBuilder.Redirect.DISCARD),

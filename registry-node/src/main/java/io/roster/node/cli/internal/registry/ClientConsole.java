@@ -63,7 +63,7 @@ final class ClientConsole {
       names = "--client-secret-file",
       paramLabel = "FILE",
       description =
-          "File with the client secret, for a cluster without certificates. Default: ROSTER_CLUSTER_CLIENT_SECRET_FILE or ROSTER_CLUSTER_CLIENT_SECRET.")
+          "File with the client secret, for a cluster without certificates. Default: ROSTER_CLUSTER_CLIENT_SECRET_FILE, ROSTER_CLUSTER_CLIENT_SECRET or ~/.roster/secret.")
   private @Nullable Path secretFile;
 
   private String nodes = "";
@@ -111,8 +111,9 @@ final class ClientConsole {
                     Secrets.of(
                         "client-secret",
                         System.getenv().getOrDefault("ROSTER_CLUSTER_CLIENT_SECRET", "")));
-    return RosterClient.builder(
-        LinkOptions.of(name, Cookie.of(secret.isEmpty() ? Cookie.DEVELOPMENT : secret)));
+    return secret.isEmpty()
+        ? option(flag, () -> RosterClient.builder(name))
+        : RosterClient.builder(LinkOptions.of(name, Cookie.of(secret)));
   }
 
   private Optional<String> givenAddresses() {

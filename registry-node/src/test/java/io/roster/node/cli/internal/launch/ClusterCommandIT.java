@@ -305,7 +305,7 @@ class ClusterCommandIT {
     Path nodeArgs = Files.writeString(folder.resolve("node.args"), quick);
     var builder =
         new ChildJvm()
-            .options(List.of(quick, "-Djava.io.tmpdir=" + folder, "-Duser.home=" + folder))
+            .options(List.of(quick, "-Djava.io.tmpdir=" + folder))
             .options(List.of("-Droster.node.args=" + nodeArgs))
             .builder(Main.class.getName(), List.of("cluster", "--port=" + PORT));
     builder.command().addAll(List.of(words));

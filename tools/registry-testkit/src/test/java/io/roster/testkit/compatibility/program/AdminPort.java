@@ -10,24 +10,43 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The admin port of a node without a secret. A request is a method and a path: {@code GET /names}.
+ * The admin port of a node. A request is a method and a path: {@code GET /names}.
+ *
+ * @param home where the node keeps its generated token
  */
-public record AdminPort(String address) {
+public record AdminPort(String address, Path home) {
 
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  public AdminPort(String address) {
+    this(address, Path.of(System.getProperty("user.home")));
+  }
+
+  /** The value of the header. A node of release 7 on its defaults has no token, and ignores it. */
+  public String authorization() {
+    try {
+      Path file = home.resolve(".roster/admin-" + address.replace(':', '-'));
+      return "Bearer " + Files.readString(file).strip();
+    } catch (IOException _) {
+      return "Bearer none";
+    }
+  }
 
   public HttpResponse<String> send(String request, String body)
       throws IOException, InterruptedException {
     var words = request.split(" ", 2);
     return HTTP.send(
         HttpRequest.newBuilder(URI.create("http://" + address + words[1]))
+            .header("Authorization", authorization())
             .method(words[0], HttpRequest.BodyPublishers.ofString(body))
             .timeout(DEADLINE)
             .build(),

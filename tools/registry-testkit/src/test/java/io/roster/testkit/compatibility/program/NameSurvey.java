@@ -250,6 +250,7 @@ public final class NameSurvey {
       for (var protobuf : List.of(true, false, false)) {
         var request =
             HttpRequest.newBuilder(uri)
+                .header("Authorization", admin.authorization())
                 .header("Idempotency-Key", "key")
                 .POST(HttpRequest.BodyPublishers.ofString("{\"protobuf\":" + protobuf + "}"));
         var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -202,6 +202,7 @@ final class AppCluster implements AutoCloseable {
   private ChildJvm jvm(String name) {
     String usersOptions = System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "");
     return JvmLaunch.node(name, List.of())
+        .withUsersHome()
         .withJvmOptions(
             List.of(
                 "-Xmx512m",
