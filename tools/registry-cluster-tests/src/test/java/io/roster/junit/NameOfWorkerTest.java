@@ -59,6 +59,20 @@ class NameOfWorkerTest {
   }
 
   @ModeTest
+  void the_name_of_a_stopped_worker_is_no_longer_reserved(Mode mode) {
+    try (var cluster = mode.start(1, TYPE)) {
+      RosterNode a = cluster.node("a");
+      start(a).join().orElseThrow();
+
+      a.fleet().stop(NAME);
+      cluster.settle();
+
+      assertThat(a.names().register(NAME, a.system().spawn(self -> self.receive(Void.class))))
+          .isInstanceOf(Registration.Registered.class);
+    }
+  }
+
+  @ModeTest
   void a_worker_starts_when_another_process_releases_its_name(Mode mode) {
     try (var cluster = mode.start(3, TYPE)) {
       RosterNode a = cluster.node("a");

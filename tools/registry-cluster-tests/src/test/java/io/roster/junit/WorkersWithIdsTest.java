@@ -21,6 +21,7 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.names.NameEvent;
+import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.worker.Durability;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerRef;
@@ -200,6 +201,7 @@ class WorkersWithIdsTest {
     try (var cluster = mode.start(2, words.perId)) {
       RosterNode node = cluster.node();
       Pid other = Baskets.spawnIdle(node);
+      WorkerNames.of(node.system()).reserve(_ -> false); // as before the node knew the type
       var _ = node.names().register("words/x", other);
       cluster.settle();
 

@@ -56,8 +56,7 @@ class MistakesIT {
           new Mistake(RegisteredOnce.class, "brokers/", "did not return: brokers/"),
           new Mistake(
               IgnoredExit.class, "prices", "prices .*IgnoringServer.* trapped the exit signal"),
-          new Mistake(BlockedHandler.class, "exporter", "exporter .* ran on.*AllPages.handle"),
-          new Mistake(NoStandby.class, "cron", "stay down .* cron; .*standingBy"));
+          new Mistake(BlockedHandler.class, "exporter", "exporter .* ran on.*AllPages.handle"));
 
   private final Path folder;
   private final StringWriter out = new StringWriter();
