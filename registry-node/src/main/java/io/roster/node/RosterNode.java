@@ -195,7 +195,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     private boolean leavesOnShutdown = true;
 
     private Builder(NodeOptions options) {
-      this.options = ParentTerms.withDefaultStore(options);
+      this.options = ParentTerms.adapt(options);
     }
 
     public Builder module(RosterModule module) {

@@ -67,6 +67,7 @@ public final class NodeOptions {
     boolean httpAllowsPlain;
     Optional<Path> dataDirectory = Optional.empty();
     boolean hasStore;
+    boolean hasMode;
     Optional<String> storeUrl = Optional.empty();
     Optional<DataSource> storeDataSource = Optional.empty();
     String storeUser = "";
@@ -476,7 +477,11 @@ public final class NodeOptions {
         names.size() == voters.length,
         "expected each voter once, got: %s",
         String.join(",", voters));
-    return with(next -> next.voters = names);
+    return with(
+        next -> {
+          next.hasMode = true;
+          next.voters = names;
+        });
   }
 
   /**
@@ -677,6 +682,15 @@ public final class NodeOptions {
 
   public NamesOptions names() {
     return values.names;
+  }
+
+  /**
+   * Whether the voters were set, even to none.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public boolean hasMode() {
+    return values.hasMode;
   }
 
   /** Empty if the voters learn it from the leases that they grant. */

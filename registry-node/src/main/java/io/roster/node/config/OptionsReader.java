@@ -150,7 +150,10 @@ public final class OptionsReader {
         it -> duration("roster.store-timeout", it::withStoreTimeout),
         it -> number("roster.store-connections", it::withStoreConnections),
         it -> wordArray("roster.cluster.client-owns", it::withClientOwns),
-        it -> wordArray("roster.quorum.voters", it::withQuorum),
+        it ->
+            isDefault("roster.quorum.voters")
+                ? it
+                : wordArray("roster.quorum.voters", it::withQuorum),
         it -> duration("roster.quorum.longest-lease", it::withLongestLease),
         this::withStore,
         this::withStorePassword,
@@ -162,6 +165,10 @@ public final class OptionsReader {
         it -> token("roster.admin.token", it::withAdminToken),
         it -> token("roster.admin.metrics-token", it::withMetricsToken),
         it -> it.withAdminHttpAllowed(isTrue("roster.admin.allow-http")));
+  }
+
+  private boolean isDefault(String key) {
+    return config.getValue(key).origin().equals(reference().getValue(key).origin());
   }
 
   /** A dry run goes on without an invalid option. */

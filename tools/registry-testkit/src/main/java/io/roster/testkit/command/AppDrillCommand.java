@@ -64,7 +64,8 @@ final class AppDrillCommand implements RosterCommand {
       names = "--store",
       paramLabel = "URL",
       description =
-          "A test database for the workers, as for 'roster node'. Its rows stay. Default: memory.")
+          "A test database for the workers, as for 'roster node'. Its rows stay."
+              + " Default: the store of --node-command if it is on this machine, or else memory.")
   private @Nullable String store;
 
   @Option(
@@ -96,7 +97,8 @@ final class AppDrillCommand implements RosterCommand {
 
   @Option(
       names = "--no-quorum",
-      description = "Let both sides of a split go on. Default: all nodes are voters.")
+      description =
+          "Let both sides of a split go on. Default: all nodes are voters, unless --node-command chooses none.")
   private boolean noQuorum;
 
   @Option(

@@ -1,6 +1,7 @@
 package io.roster.node.admin.internal.probe;
 
 import com.google.common.base.Joiner;
+import com.google.common.base.Strings;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.gson.JsonParser;
 import io.roster.node.admin.Json;
@@ -11,11 +12,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
 
 /**
  * What {@code --node-command} expects of the node in a user's application. The node checks that
@@ -31,6 +35,15 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
           + " With Spring Boot, remove the --roster.* arguments, -Droster.* properties or NodeOptions bean that override them";
 
   static final String VARIABLE = "IO_ROSTER_INTERNAL_PARENT";
+  public static final String VOTERS = "ROSTER_QUORUM_VOTERS";
+  private static final String STORE = "ROSTER_STORE";
+
+  /** A database on this machine. The driver also takes a host from these two parameters. */
+  private static final Pattern LOCAL =
+      Pattern.compile(
+          "jdbc:sqlite:.*|jdbc:postgresql:(//(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?/)?[^/?]*"
+              + "(\\?(?!.*(?i:host|service)=).*)?");
+
   private static final Duration POLL = Duration.ofMillis(200);
 
   public static ParentTerms of(NodeOptions expected, Path log) {
@@ -42,11 +55,54 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
     return Map.of(VARIABLE, Json.line(this));
   }
 
-  /** Such a parent runs a cluster for tests, whose store is memory unless another is chosen. */
-  public static NodeOptions withDefaultStore(NodeOptions options) {
-    return options.hasStore() || System.getenv(VARIABLE) == null
-        ? options
-        : options.withStore(StoreUrl.MEMORY);
+  private static Optional<ParentTerms> inherited() {
+    return Optional.ofNullable(System.getenv(VARIABLE))
+        .map(it -> Json.read(JsonParser.parseString(it), ParentTerms.class));
+  }
+
+  /** Fits an application's mode and store to its parent's cluster, if it has such a parent. */
+  public static NodeOptions adapt(NodeOptions own) {
+    return inherited().map(it -> it.fit(own)).orElse(own);
+  }
+
+  /**
+   * The application's choices win over the parent's defaults, which are voters and memory. Its
+   * voters become the local nodes, and a database on another machine stays untouched.
+   */
+  NodeOptions fit(NodeOptions own) {
+    NodeOptions fitted = own;
+    String voters = options.getOrDefault(VOTERS, "");
+    if (!voters.isEmpty() && !(own.hasMode() && own.quorumVoters().isEmpty())) {
+      fitted = fitted.withQuorum(voters.split(",", -1));
+    }
+    Optional<String> url = own.storeDataSource().map(ParentTerms::urlOf).or(own::storeUrl);
+    String store = url.map(ParentTerms::locationOf).orElse(StoreUrl.MEMORY);
+    boolean isOpen = options.getOrDefault(STORE, "").isEmpty();
+    boolean isSpared = isOpen && url.filter(it -> !LOCAL.matcher(it).matches()).isPresent();
+    if (isSpared || (isOpen && !own.hasStore())) {
+      fitted = fitted.withStore(StoreUrl.MEMORY);
+    }
+    boolean hasVoters = !fitted.quorumVoters().isEmpty();
+    new NodeChoices(hasVoters, isSpared ? StoreUrl.MEMORY : store, isSpared ? store : "")
+        .writeBeside(Path.of(URI.create(log)));
+    return fitted;
+  }
+
+  /** Empty if the database does not reply. */
+  private static String urlOf(DataSource source) {
+    try (var connection = source.getConnection()) {
+      return Strings.nullToEmpty(connection.getMetaData().getURL());
+    } catch (SQLException _) {
+      return "";
+    }
+  }
+
+  private static String locationOf(String url) {
+    try {
+      return StoreUrl.parse(url).location();
+    } catch (IllegalArgumentException _) {
+      return "the DataSource";
+    }
   }
 
   /**
@@ -54,11 +110,10 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
    * the parent has ended.
    */
   public static void enforce(NodeOptions actual) throws IOException {
-    String json = System.getenv(VARIABLE);
-    if (json == null) {
+    ParentTerms terms = inherited().orElse(null);
+    if (terms == null) {
       return;
     }
-    var terms = Json.read(JsonParser.parseString(json), ParentTerms.class);
     Optional<String> refusal = terms.refusal(actual);
     if (refusal.isPresent()) {
       // The application could hide an exception, and run on.
@@ -86,7 +141,11 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
     Map<String, String> present = essentials(actual);
     options.forEach(
         (variable, expected) -> {
-          if (!expected.equals(present.get(variable))) {
+          boolean mayChoose =
+              variable.equals(STORE)
+                  ? expected.isEmpty()
+                  : variable.equals(VOTERS) && actual.quorumVoters().isEmpty();
+          if (!mayChoose && !expected.equals(present.get(variable))) {
             ignored.add(
                 "%s=%s (it has \"%s\")"
                     .formatted(variable, expected, present.getOrDefault(variable, "")));
@@ -107,15 +166,18 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
     values.put("ROSTER_NAME", node.name().value());
     values.put("ROSTER_CLUSTER_SEEDS", Joiner.on(',').join(node.seeds()));
     values.put("ROSTER_DISCOVERY_SRV", String.join(",", node.srvNames()));
-    values.put("ROSTER_QUORUM_VOTERS", Joiner.on(',').join(node.quorumVoters()));
+    values.put(VOTERS, Joiner.on(',').join(node.quorumVoters()));
     values.put("ROSTER_LISTEN_ADVERTISE", node.advertise().getHostAddress());
     values.put("ROSTER_LISTEN_GOSSIP_PORT", "" + node.gossipPort());
     values.put("ROSTER_LISTEN_LINK_PORT", "" + node.linkPort());
     values.put("ROSTER_LISTEN_ARBITER_PORT", "" + node.arbiterPort());
     values.put("ROSTER_ADMIN_PORT", "" + node.admin().getPort());
     values.put("ROSTER_DATA_DIR", node.dataDirectory().map(Path::toString).orElse(""));
-    String store = node.storeUrl().map(url -> StoreUrl.parse(url).location()).orElse("");
-    values.put("ROSTER_STORE", node.storeDataSource().isPresent() ? "a DataSource" : store);
+    String store =
+        node.storeUrl()
+            .map(url -> StoreUrl.parse(url).location())
+            .orElse(node.hasStore() ? StoreUrl.MEMORY : "");
+    values.put(STORE, node.storeDataSource().isPresent() ? "a DataSource" : store);
     return values;
   }
 }

@@ -118,6 +118,7 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
     return OptionsReader.defaults().keySet().stream()
         .map(OptionNames::variable)
         .filter(System.getenv()::containsKey)
+        .filter(it -> !it.startsWith("ROSTER_STORE_")) // such as the login for --store
         .sorted()
         .toList();
   }

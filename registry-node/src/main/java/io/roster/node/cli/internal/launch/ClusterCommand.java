@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.launch;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.roster.node.admin.internal.probe.NodeChoices;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
@@ -81,11 +82,20 @@ public final class ClusterCommand implements RosterCommand {
       description = "Let each side of a split grant names. The heal then resolves the conflicts.")
   private boolean lacksQuorum;
 
+  @Option(
+      names = "--store",
+      paramLabel = "URL",
+      description =
+          "memory, or a test database for the workers, whose rows stay. Default: the store of"
+              + " --node-command if it is on this machine, or else memory.")
+  private String store = "";
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     var layout = new ClusterLayout(nodes, port, !lacksQuorum);
     Duration delay = AdminConsole.zeroOrMore("--restart-after", restartAfter);
     EmbeddedLaunch.check(nodeCommand, modules);
+    var given = AdminConsole.option("--store", () -> NodeChoices.of(!lacksQuorum, store));
     layout.nodes().forEach(ClusterCommand::requireFreePorts);
     var output =
         new ClusterOutput(spec.commandLine().getOut(), spec.commandLine().getErr(), json.isOn());
@@ -104,6 +114,9 @@ public final class ClusterCommand implements RosterCommand {
               layout, node -> start(layout, node, folder, network), network, delay, output);
       StopSignals.onStop(runner::stop, () -> {});
       output.starting(nodes, folder);
+      if (nodeCommand == null) {
+        runner.choose(given);
+      }
       try (var control = ClusterControl.serve(layout, runner, output)) {
         new RunningCluster(port, nodes, control.port(), ProcessHandle.current().pid())
             .announceIn(folder);
@@ -158,7 +171,10 @@ public final class ClusterCommand implements RosterCommand {
 
   private ChildNode start(ClusterLayout layout, Node node, Path folder, RelayNetwork network)
       throws IOException {
-    var flags = layout.flagsOf(node, folder.resolve(TOKENS), folder, modules);
+    var flags = new ArrayList<>(layout.flagsOf(node, folder.resolve(TOKENS), folder, modules));
+    if (!store.isEmpty()) {
+      flags.add("--store=" + store);
+    }
     Path log = folder.resolve(node.name() + ".log");
     return nodeCommand == null
         ? ChildNode.start(network.jvmOption(node.name()), flags, log)

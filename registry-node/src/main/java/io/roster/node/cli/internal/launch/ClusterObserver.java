@@ -95,7 +95,7 @@ final class ClusterObserver {
 
   private Map<String, NodeHoldings> holdings(Shape shape, List<String> problems) {
     var all = new HashMap<String, NodeHoldings>();
-    boolean hasMajority = layout.hasQuorum() && shape.sides().stream().anyMatch(this::isMajority);
+    boolean hasMajority = runner.hasVoters() && shape.sides().stream().anyMatch(this::isMajority);
     for (List<String> side : shape.sides()) {
       for (String node : side) {
         try {
@@ -113,7 +113,7 @@ final class ClusterObserver {
 
   private boolean awaitsExpiry(Shape shape, Map<String, NodeHoldings> holdings) {
     return shape.sides().stream()
-        .filter(side -> !layout.hasQuorum() || isMajority(side))
+        .filter(side -> !runner.hasVoters() || isMajority(side))
         .anyMatch(
             side ->
                 holdings
@@ -156,7 +156,7 @@ final class ClusterObserver {
       return Optional.of("sees " + String.join(",", seen));
     } else if (!view.viewsAgree() || !up.stream().allMatch(MemberRow::linked)) {
       return Optional.of("is still connecting");
-    } else if (layout.hasQuorum()
+    } else if (runner.hasVoters()
         && admin.value("/quorum", QuorumHealth.class).held() != isMajority(side)) {
       return Optional.of(isMajority(side) ? "has no quorum yet" : "still has the quorum");
     }
@@ -173,7 +173,7 @@ final class ClusterObserver {
     for (List<String> side : shape.sides()) {
       String quorum = isMajority(side) ? "has the quorum" : "has no quorum";
       int names = NodeHoldings.visibleOn(side, holdings);
-      sides.add(new Side(side, names, layout.hasQuorum() ? quorum : "up"));
+      sides.add(new Side(side, names, runner.hasVoters() ? quorum : "up"));
       absent.removeAll(side);
     }
     absent.forEach(

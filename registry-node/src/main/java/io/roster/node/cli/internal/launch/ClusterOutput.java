@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.launch;
 
 import com.google.common.collect.ImmutableMap;
 import io.roster.node.admin.Json;
+import io.roster.node.admin.internal.probe.NodeChoices;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.launch.ClusterLayout.Node;
 import io.roster.node.cli.internal.launch.ClusterLayout.Port;
@@ -17,6 +18,13 @@ record ClusterOutput(PrintWriter out, PrintWriter err, boolean isJson) {
         "starting",
         ImmutableMap.of("nodes", nodes, "logs", logs.toString()),
         "starting %s, with logs in %s".formatted(nodes == 1 ? "1 node" : nodes + " nodes", logs));
+  }
+
+  void chosen(NodeChoices choices) {
+    print(
+        "mode",
+        ImmutableMap.of("voters", choices.hasVoters(), "store", choices.store()),
+        choices.describe());
   }
 
   void started(Node node, long pid) {

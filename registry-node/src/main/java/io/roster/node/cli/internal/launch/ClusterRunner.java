@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.node.admin.internal.probe.NodeChoices;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.launch.ClusterLayout.Node;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +69,7 @@ final class ClusterRunner {
   private List<List<String>> sides;
   private volatile boolean hasFormed;
   private boolean isStopped;
+  private Optional<NodeChoices> choices = Optional.empty();
 
   /** With a {@code restartAfter} of zero, a node that has exited stays down. */
   ClusterRunner(
@@ -111,6 +114,16 @@ final class ClusterRunner {
   private synchronized void killAll() {
     isStopped = true;
     running.values().forEach(ChildNode::kill);
+  }
+
+  /** Without this call, the first ready node tells what its application has chosen. */
+  synchronized void choose(NodeChoices known) {
+    choices = Optional.of(known);
+    output.chosen(known);
+  }
+
+  synchronized boolean hasVoters() {
+    return choices.filter(NodeChoices::hasVoters).isPresent();
   }
 
   synchronized Shape shape() {
@@ -240,9 +253,13 @@ final class ClusterRunner {
     }
   }
 
-  private synchronized void onReady(Node node, ChildNode child, Runnable onFormed) {
+  private synchronized void onReady(Node node, ChildNode child, Runnable onFormed)
+      throws IOException {
     if (!child.equals(running.get(node))) {
       return; // its exit was seen first
+    }
+    if (choices.isEmpty()) {
+      choose(NodeChoices.readBeside(child.log()));
     }
     ready.add(node);
     output.ready(node);

@@ -30,11 +30,10 @@ public final class EmbeddedLaunch {
 
   /** These get their defaults, because the application's own files may describe a real cluster. */
   private static final String RESET =
-      "roster\\.(cluster\\.(name|certs|unencrypted|.*secret.*|gossip-key-file)|quorum\\.voters|(discovery|listen|admin|http)\\..*|data-dir|store(-user|-password.*)?)";
+      "roster\\.(cluster\\.(name|certs|unencrypted|.*secret.*|gossip-key-file)|(discovery|listen|admin|http)\\..*|data-dir)";
 
-  /** The same for the starter's keys. As variables, they would make any other node warn. */
-  private static final String SPRING_RESET =
-      "{\"roster.use-data-source\":false,\"roster.client.addresses\":\"\"}";
+  /** These too, if the command has a {@code --store}. */
+  private static final String RESET_LOGIN = "roster\\.store-(user|password.*)";
 
   private EmbeddedLaunch() {}
 
@@ -57,25 +56,37 @@ public final class EmbeddedLaunch {
     NodeOptions options = OptionsReader.layered(Path.of(""), variables, Map.of()).node();
     variables.put("SERVER_PORT", Integer.toString(options.gossipPort() + SERVER_PORT));
     variables.putAll(more);
+    if (options.quorumVoters().isEmpty()) {
+      variables.put(ParentTerms.VOTERS, "");
+    } else {
+      variables.remove(ParentTerms.VOTERS); // It would hide that the application has chosen none.
+    }
     variables.putAll(ParentTerms.of(options, log).variables());
     var builder =
         new ProcessBuilder()
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     ChildNode.withheldVariables().forEach(builder.environment()::remove);
-    if (options.storeUrl().isPresent()) {
-      variables.putAll(Maps.filterKeys(System.getenv(), it -> it.startsWith("ROSTER_STORE_")));
-    }
+    variables.putAll(Maps.filterKeys(System.getenv(), it -> it.startsWith("ROSTER_STORE_")));
     builder.environment().remove("ROSTER_CLIENT_ADDRESSES");
-    builder.environment().putIfAbsent("SPRING_APPLICATION_JSON", SPRING_RESET);
+    builder.environment().putIfAbsent("SPRING_APPLICATION_JSON", springReset(options));
     long logStart = log.toFile().length();
     var group = new ChildGroup(builder, List.of("/bin/sh", "-c", command), variables);
     return new ChildNode(group.process(), log, logStart, Optional.of(group));
   }
 
+  /** Resets the starter's keys. As variables, they would make any other node warn. */
+  private static String springReset(NodeOptions options) {
+    return "{%s\"roster.client.addresses\":\"\"}"
+        .formatted(options.hasStore() ? "\"roster.use-data-source\":false," : "");
+  }
+
   private static Map<String, String> variables(List<String> flags) {
     var variables = new HashMap<String, String>();
-    Maps.filterKeys(OptionsReader.defaults(), key -> key.matches(RESET))
+    boolean hasStore = flags.stream().anyMatch(it -> it.startsWith("--store="));
+    Maps.filterKeys(
+            OptionsReader.defaults(),
+            key -> key.matches(RESET) || (hasStore && key.matches(RESET_LOGIN)))
         .forEach((key, value) -> variables.put(OptionNames.variable(key), NodeFlags.text(value)));
     variables.putAll(NodeFlags.variables(flags));
     return variables;

@@ -2,20 +2,31 @@ package io.roster.node.admin.internal.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Joiner;
 import com.google.common.reflect.Reflection;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.OptionsReader;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ParentTermsTest {
   private final NodeOptions given =
       NodeOptions.loopback("a").port(7001).withStore("jdbc:postgresql://db/test?password=hunter2");
   private final ParentTerms terms = ParentTerms.of(given, Path.of("a.log"));
 
+  @TempDir Path folder;
+
   @Test
-  void a_database_or_directory_that_the_command_did_not_give_is_refused() {
-    var plain = NodeOptions.loopback("a");
+  void another_store_or_directory_than_the_command_has_given_is_refused() {
+    var plain = NodeOptions.loopback("a").withStore("memory");
     var inMemory = ParentTerms.of(plain, Path.of("a.log"));
     DataSource pool = Reflection.newProxy(DataSource.class, (_, _, _) -> "unused");
 
@@ -24,6 +35,47 @@ class ParentTermsTest {
     assertThat(inMemory.refusal(plain.withStore(pool)).orElseThrow()).contains("a DataSource");
     assertThat(inMemory.refusal(plain.withDataDirectory(Path.of("real"))).orElseThrow())
         .contains("ROSTER_DATA_DIR");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          weight = 1 | a b | with voters; store: memory
+          quorum.voters = [x, y, z] | a b | with voters; store: memory
+          quorum.voters = [] | '' | without voters; store: memory
+          store = "jdbc:sqlite:/own.db" | a b | with voters; store: jdbc:sqlite:/own.db
+          store = "jdbc:postgresql://localhost:5/x?password=p" | a b | with voters; store: jdbc:postgresql://localhost:5/x
+          """)
+  void the_mode_and_local_store_of_an_application_win_over_the_defaults(
+      String config, String voters, String line) throws IOException {
+    assertThat(Joiner.on(' ').join(fit(config).quorumVoters())).isEqualTo(voters);
+    assertThat(choices()).isEqualTo("mode: " + line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db/x", "localhost.example/x", "localhost,db/x", "localhost/x?host=db"})
+  void a_database_on_another_machine_stays_untouched(String address) throws IOException {
+    NodeOptions fitted = fit("store = \"jdbc:postgresql://%s\"".formatted(address));
+
+    assertThat(fitted.storeUrl()).isEmpty();
+    assertThat(choices()).contains("store: memory, because jdbc:postgresql://", "--store");
+  }
+
+  private NodeOptions fit(String config) throws IOException {
+    var parent =
+        ParentTerms.of(
+            NodeOptions.loopback("a").port(7001).withQuorum("a", "b"), folder.resolve("a.log"));
+    Path file =
+        Files.writeString(folder.resolve("own.conf"), "roster { name = a, %s }".formatted(config));
+    NodeOptions fitted = parent.fit(OptionsReader.layered(file, Map.of(), Map.of()).node());
+    assertThat(parent.refusal(fitted)).isEmpty();
+    return fitted;
+  }
+
+  private String choices() throws IOException {
+    return NodeChoices.readBeside(folder.resolve("a.log")).describe();
   }
 
   @Test

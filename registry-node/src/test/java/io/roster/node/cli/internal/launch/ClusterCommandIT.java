@@ -96,12 +96,14 @@ class ClusterCommandIT {
   void a_node_command_gets_ready_and_its_children_end_with_the_cluster() throws Exception {
     Process cluster =
         cluster(
-            "--node-command=timeout 600 '%s/bin/java' -cp '%s' %s node; exit"
+            "--node-command=timeout 600 '%s/bin/java' -cp '%s' %s node --config %s; exit"
                 .formatted(
                     System.getProperty("java.home"),
                     System.getProperty("java.class.path"),
-                    Main.class.getName()));
+                    Main.class.getName(),
+                    Files.writeString(folder.resolve("own.conf"), "roster.quorum.voters = []")));
     ProcessHandle wrapper = nextNode(cluster);
+    assertThat(next(cluster, "mode").toString()).contains("\"voters\":false", "memory");
     next(cluster, "ready");
     wrapper.descendants().forEach(started::add);
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedLaunchIT {
-  private static final List<String> FLAGS = List.of("--name=b", "--port=7002", "--quorum=a,b");
+  private static final List<String> FLAGS =
+      List.of("--name=b", "--port=7002", "--quorum=a,b", "--store=memory");
   private final Path log;
 
   EmbeddedLaunchIT(@TempDir Path folder) {
@@ -39,14 +40,13 @@ class EmbeddedLaunchIT {
   @Test
   void a_command_gets_its_options_and_must_not_exit() throws Exception {
     String cause =
-        causeOf(
-            "echo 'two  words' $ROSTER_NAME $ROSTER_QUORUM_VOTERS $ROSTER_ADMIN_PORT $SERVER_PORT \"[${ROSTER_STORE-unset}]\"");
+        causeOf("echo 'two  words' $ROSTER_NAME $ROSTER_ADMIN_PORT $SERVER_PORT $ROSTER_STORE");
 
-    assertThat(cause).contains("must stay in the foreground", "two  words b a,b 7202 7502 []");
+    assertThat(cause).contains("must stay in the foreground", "two  words b 7202 7502 memory");
   }
 
   @Test
-  void the_login_and_the_data_source_in_the_files_of_an_application_are_reset() throws Exception {
+  void a_given_store_resets_the_login_and_the_data_source_of_an_application() throws Exception {
     assertThat(causeOf("env | grep -e STORE_PASSWORD -e SPRING_APPLICATION_JSON"))
         .contains("ROSTER_STORE_PASSWORD_FILE=", "\"roster.use-data-source\":false");
   }

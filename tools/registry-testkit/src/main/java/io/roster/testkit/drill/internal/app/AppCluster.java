@@ -3,6 +3,7 @@ package io.roster.testkit.drill.internal.app;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.base.Splitter;
+import io.roster.node.admin.internal.probe.NodeChoices;
 import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.launch.ChildJvm;
@@ -90,6 +91,11 @@ final class AppCluster implements AutoCloseable {
       starting.put(
           name, "no node listens on its admin port %d; see %s".formatted(admin, child.log()));
     }
+  }
+
+  /** What the application of {@code --node-command} has chosen. Its nodes must have started. */
+  NodeChoices choices() throws IOException {
+    return NodeChoices.readBeside(node("a").child().log());
   }
 
   /** Describes the nodes that no call of {@link #views} has found ready since their start. */

@@ -4,6 +4,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.roster.node.admin.internal.probe.NodeChoices;
 import io.roster.node.cli.internal.launch.StartWatch;
 import io.roster.testkit.drill.Poll;
 import java.io.IOException;
@@ -30,7 +31,7 @@ public final class AppDrill {
   private static final Duration JUDGEMENT_WAIT = Duration.ofSeconds(15);
   private static final Duration CHECK_TIMEOUT_MIN = Duration.ofMinutes(1);
 
-  private final AppPlan plan;
+  private AppPlan plan;
   private final AppCluster cluster;
   private final Consumer<String> progress;
   private final AppChecker checker;
@@ -102,9 +103,7 @@ public final class AppDrill {
 
   private void runFaults(List<String> command, Path log) throws IOException, InterruptedException {
     try {
-      say("starting %s; seed %d".formatted(plan.nodes().describe(), plan.seed()));
-      cluster.start(plan.nodes().names());
-      awaitStart("at the start");
+      start();
       recover("at the start");
       if (!command.isEmpty()) {
         say(
@@ -159,6 +158,22 @@ public final class AppDrill {
               _ -> check.isRunning() ? List.of("--check has not ended") : List.of());
     } finally {
       check.endCheck(spent.elapsed(), findings);
+    }
+  }
+
+  private void start() throws IOException, InterruptedException {
+    AppPlan.Nodes nodes = plan.nodes();
+    say("starting %d nodes; seed %d".formatted(nodes.names().size(), plan.seed()));
+    if (nodes.command().isEmpty()) {
+      say(NodeChoices.of(nodes.layout().hasQuorum(), nodes.store()).describe());
+    }
+    cluster.start(nodes.names());
+    awaitStart("at the start");
+    if (!nodes.command().isEmpty()) {
+      NodeChoices choices = cluster.choices();
+      say(choices.describe());
+      plan = plan.with(choices);
+      judge.hasQuorum = choices.hasVoters();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.internal.app;
 
+import io.roster.node.admin.internal.probe.NodeChoices;
 import io.roster.node.cli.internal.launch.ClusterLayout;
 import io.roster.node.config.internal.StoreUrl;
 import java.nio.file.Path;
@@ -12,6 +13,14 @@ import java.util.List;
  */
 public record AppPlan(
     Nodes nodes, long seed, List<AppFault> faults, Demands demands, Times times, String repeat) {
+
+  /** This plan with the mode and store that the nodes run. */
+  AppPlan with(NodeChoices choices) {
+    var layout =
+        new ClusterLayout(nodes.layout.size(), nodes.layout.firstPort(), choices.hasVoters());
+    var running = new Nodes(layout, nodes.modules, nodes.command, choices.store());
+    return new AppPlan(running, seed, faults, demands, times, repeat);
+  }
 
   /** The cluster. {@code command} and {@code store} may be empty. */
   public record Nodes(ClusterLayout layout, List<Path> modules, String command, String store) {

@@ -47,7 +47,10 @@ final class CodeJudge implements RunLedger.Listener {
   final RunLedger ledger = new RunLedger(this);
   private final AppTimeline timeline;
   private final AppFindings findings;
-  private final boolean hasQuorum;
+
+  /** An application can turn it off at its start. */
+  boolean hasQuorum;
+
   private final StaleWrites writes = new StaleWrites();
   private final Map<String, Finding> faults = new LinkedHashMap<>();
 
