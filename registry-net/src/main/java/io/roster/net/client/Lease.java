@@ -64,6 +64,9 @@ public final class Lease implements AutoCloseable {
   /** Further requests behind an earlier one for their name fail. */
   private static final int QUEUED_MAX = 65_536;
 
+  private static final Failed NO_MAJORITY =
+      new Failed(Problem.UNAVAILABLE, "its node has no majority");
+
   private final RegistryCalls calls;
   private final Ticker ticker;
   private final Duration ttl;
@@ -197,6 +200,13 @@ public final class Lease implements AutoCloseable {
     if (!lives()) {
       locks.close(); // the failure below tells the program
     }
+    OptionalLong token = take(name, wait);
+    token.ifPresent(it -> locks.taken(name, it));
+    return token;
+  }
+
+  /** Takes a lock for a caller that watches its own code. */
+  OptionalLong take(String name, Duration wait) {
     checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
     long startNanos = ticker.nowNanos();
     Object caller = calls.caller.get();
@@ -205,12 +215,11 @@ public final class Lease implements AutoCloseable {
     }
     try {
       Duration left = wait.minusNanos(ticker.nowNanos() - startNanos);
-      OptionalLong token = take(name, Comparators.max(left, Duration.ZERO));
+      OptionalLong token = ask(name, Comparators.max(left, Duration.ZERO));
       if (token.isPresent() && !turns.granted(name, caller)) {
         await("unlock " + name, release(name, true));
         return OptionalLong.empty();
       }
-      token.ifPresent(it -> locks.taken(name, it));
       return token;
     } finally {
       turns.leave(name);
@@ -228,8 +237,7 @@ public final class Lease implements AutoCloseable {
     return turn.join();
   }
 
-  /** Takes a lock for a caller that watches its own code. */
-  OptionalLong take(String name, Duration wait) {
+  private OptionalLong ask(String name, Duration wait) {
     mayHoldLock = true;
     return await("lock " + name, acquire(name, true, Map::of, wait)) instanceof Granted granted
         ? OptionalLong.of(granted.token())
@@ -408,12 +416,19 @@ public final class Lease implements AutoCloseable {
     return new Renewal(
         id,
         Comparators.min(ttl, RegistryCalls.TIMEOUT),
-        reply -> {
+        received -> {
           calls.repliedNanos = ticker.nowNanos();
+          RegistryReply reply = received;
+          if (reply instanceof Done done && done.isForNamesOnly() && turns.isInUse()) {
+            moveOn.run(); // only the majority grants and keeps locks
+            reply = turns.isAnyHeld() ? NO_MAJORITY : reply;
+          }
           if (reply instanceof Failed failed) {
             lastFailure = " (" + failed.detail() + ")";
             endIfTold(failed);
-          } else if (reply instanceof RegistryReply.Done(long kept) && kept != 0 && token > kept) {
+          } else if (reply instanceof Done done
+              && done.keptToken() != 0
+              && token > done.keptToken()) {
             var unused = end("the voters have lost one of its grants");
           } else {
             lastFailure = "";

@@ -19,8 +19,14 @@ public sealed interface RegistryReply {
    *
    * @param keptToken zero, unless a renewal reports that the voters have lost all grants with
    *     higher tokens
+   * @param isForNamesOnly whether a node without a majority has confirmed a renewal, which then
+   *     does not count for locks
    */
-  record Done(long keptToken) implements RegistryReply {
+  record Done(long keptToken, boolean isForNamesOnly) implements RegistryReply {
+    public Done(long keptToken) {
+      this(keptToken, false);
+    }
+
     public Done() {
       this(0);
     }

@@ -83,6 +83,7 @@ public final class NodeOptions {
     Duration stopTimeout = Duration.ofSeconds(10);
     Duration rebuildAfter = Duration.ofSeconds(30);
     boolean setsAside = true;
+    boolean hasLocksOnEverySide;
     Limits limits = Limits.DEFAULT;
     int messageBytesMax = 16 << 20;
     NamesOptions names = NamesOptions.DEFAULT;
@@ -111,6 +112,9 @@ public final class NodeOptions {
     checkArgument(
         values.metricsToken.isEmpty() || !values.metricsToken.equals(values.adminToken),
         "expected a metrics token that differs from the admin token, got: the same");
+    checkArgument(
+        !values.hasLocksOnEverySide || values.voters.isEmpty(),
+        "expected either --quorum or --locks-on-every-side, got: both. Remove one of them");
     if (values.publishedPort != 0) {
       checkPublishedPorts(values);
     }
@@ -432,6 +436,15 @@ public final class NodeOptions {
     return with(next -> next.setsAside = setsAside);
   }
 
+  /**
+   * Sets whether every side of a split grants locks and elects leaders, so that a lock can have two
+   * holders. Default: only the side with the majority does. Use the same on all nodes. It cannot be
+   * combined with voters.
+   */
+  public NodeOptions withLocksOnEverySide(boolean isAllowed) {
+    return with(next -> next.hasLocksOnEverySide = isAllowed);
+  }
+
   /** Sets the limits of processes, such as the mailbox size. */
   public NodeOptions withLimits(Limits limits) {
     return with(next -> next.limits = limits);
@@ -666,6 +679,10 @@ public final class NodeOptions {
 
   public Duration rebuildAfter() {
     return values.rebuildAfter;
+  }
+
+  public boolean hasLocksOnEverySide() {
+    return values.hasLocksOnEverySide;
   }
 
   public boolean setsAside() {

@@ -144,6 +144,7 @@ public final class OptionsReader {
         it -> duration("roster.stop.rest", it::withStopTimeout),
         it -> duration("roster.arbiter.rebuild-after", it::withRebuildAfter),
         it -> it.withSetAside(isTrue("roster.cluster.set-aside")),
+        it -> it.withLocksOnEverySide(isTrue("roster.cluster.locks-on-every-side")),
         it -> it.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax)),
         it -> size("roster.message-max", it::withMessageBytesMax),
         it -> number("roster.store-shards", it::withStoreShards),

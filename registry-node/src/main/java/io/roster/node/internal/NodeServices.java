@@ -33,6 +33,7 @@ import io.roster.node.leases.internal.OwnSession;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
+import io.roster.node.locks.internal.LockSide;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.engine.NamesContext;
@@ -85,6 +86,11 @@ public record NodeServices(
         .dataDirectory()
         .map(context::keepTokensIn)
         .ifPresent(file -> stops.push("tokens", file));
+    var lockSide = LockSide.of(system);
+    if (options.hasLocksOnEverySide()) {
+      lockSide.allowEverySide();
+    }
+    context.table.followMajority(lockSide);
     var tableEngine = new TableEngine(context, ports.names());
     boolean hasSeeds = GossipSetup.hasSeeds(options);
     var seeds = new SeedSearch(hasSeeds, system.ticker().nowNanos());

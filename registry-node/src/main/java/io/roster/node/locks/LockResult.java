@@ -14,7 +14,7 @@ public sealed interface LockResult<T extends @Nullable Object> {
   /** Others held the lock until the timeout. */
   record Busy<T extends @Nullable Object>() implements LockResult<T> {}
 
-  /** The name store did not decide in time, or this node does not hold the quorum. */
+  /** The cluster did not decide in time, or this node is stopping or has no majority. */
   record Unavailable<T extends @Nullable Object>(String reason) implements LockResult<T> {}
 
   /** Returns the value, or throws {@link IllegalStateException} with the outcome. */

@@ -4,12 +4,12 @@ import com.google.common.base.Ascii;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.locks.internal.LockHolder;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.locks.internal.LockHolders.Owned;
+import io.roster.node.locks.internal.LockSide;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.budget.NameBudget;
@@ -17,8 +17,6 @@ import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
-import io.roster.node.quorum.Quorum;
-import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -34,15 +32,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks with one holder in each connected part of the cluster. Thread-safe.
+ * Locks with one holder in the whole cluster. Thread-safe.
  *
  * <p>A lock belongs to the calling process, or else to the calling thread, and is released when
- * that exits. It is reentrant. If there are two holders after a split or pause, the lower token
- * loses: a process gets a {@code NameConflict} exit signal, and a thread must check {@link
- * HeldLock#isHeld}.
+ * that exits. It is reentrant.
  *
- * <p>With a {@link Quorum}, a lock has one holder in the whole cluster. A node without the quorum
- * refuses locks, and its processes that hold one exit with {@code QuorumLost}.
+ * <p>A node that is cut off from the majority refuses locks, and loses those that it has before
+ * another node gets them: a process exits with {@code QuorumLost}, and a thread must check {@link
+ * HeldLock#isHeld}. With {@code NodeOptions.withLocksOnEverySide}, each side of a split can have a
+ * holder instead. The lower token then loses in the heal, with {@code NameConflict}.
  *
  * <p>A leaving node waits for its holders, within the time of its stop.
  *
@@ -59,13 +57,14 @@ public final class Locks {
   private static final int OWNER_CHARS_MAX = 200;
 
   private static final String STOPPING = "this node is stopping";
+  private static final String LOST = "this node was cut off from the majority";
 
   /** How often a waiter checks whether its node is stopping. */
   private static final long CHECK_NANOS = 1_000_000_000L;
 
   private final ProcessSystem system;
   private final GlobalNames names;
-  private final Tenure tenure;
+  private final LockSide side;
   private final StartGate gate;
   private final LockHolders held;
   private final HeadStarts headStarts = new HeadStarts();
@@ -87,11 +86,11 @@ public final class Locks {
   public Locks(ProcessSystem system, GlobalNames names) {
     this.system = system;
     this.names = names;
-    tenure = Tenure.of(system);
+    side = LockSide.of(system);
     gate = StartGate.of(system);
     held = LockHolders.of(system);
     lines = LineHost.of(system);
-    var _ = tenure.onChange(() -> alarms.forEach(Semaphore::release));
+    side.onChange(() -> alarms.forEach(Semaphore::release));
   }
 
   /** Takes the lock if it is free. Waits for the name store, but not for another holder. */
@@ -121,11 +120,11 @@ public final class Locks {
 
   private LockResult<HeldLock> acquire(Owned wanted, Duration timeout, long startNanos)
       throws InterruptedException {
-    if (!tenure.isHeld()) {
-      return new LockResult.Unavailable<>(NodeCondition.NO_QUORUM);
+    if (side.isCutOff()) {
+      return unavailable(LOST);
     }
     LockHolder holder = held.find(wanted);
-    if (holder != null && !held.isClosed() && holder.reenter()) {
+    if (holder != null && !held.isClosed() && side.isHeld() && holder.reenter()) {
       return new LockResult.Acquired<>(new Acquisition(holder));
     }
     if (held.refuses(wanted)) {
@@ -211,8 +210,8 @@ public final class Locks {
       for (long left = deadline - System.nanoTime();
           left > 0;
           left = deadline - System.nanoTime()) {
-        if (!tenure.isHeld()) {
-          return new LockResult.Unavailable<>(NodeCondition.NO_QUORUM);
+        if (side.isCutOff()) {
+          return unavailable(LOST);
         }
         if (held.refuses(wanted)) {
           return new LockResult.Unavailable<>(STOPPING);
@@ -237,6 +236,10 @@ public final class Locks {
     }
   }
 
+  private LockResult<HeldLock> unavailable(String otherwise) {
+    return new LockResult.Unavailable<>(side.obstacle().orElse(otherwise));
+  }
+
   /** Waiting does not help then. */
   private boolean lacksRoom(Owned wanted) {
     var budget = NameBudget.of(system);
@@ -253,12 +256,8 @@ public final class Locks {
 
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
     Runnable onRelease = headStarts.onAttempt(wanted.name());
-    var holder = LockHolder.start(system, tenure, wanted);
-    LockResult<HeldLock> result =
-        new LockResult.Unavailable<>(
-            tenure.isEnabled()
-                ? NodeCondition.UNDECIDED + "no reply in time"
-                : "no reply from the name store in time");
+    var holder = LockHolder.start(system, side, wanted);
+    LockResult<HeldLock> result = new LockResult.Busy<>();
     try {
       var metadata = metadataOf(wanted);
       result =
@@ -269,11 +268,11 @@ public final class Locks {
             case Registration.AlreadyRegistered _ -> new LockResult.Busy<>();
             case Registration.Refused(var _, String reason) -> new LockResult.Unavailable<>(reason);
             case Registration.Unknown(var _, String reason) -> new LockResult.Unavailable<>(reason);
-            case Registration.NotAlive _ -> new LockResult.Unavailable<>(STOPPING);
+            case Registration.NotAlive _ -> unavailable(STOPPING);
           };
       return result;
     } catch (TimeoutException | ExecutionException _) {
-      return result;
+      return new LockResult.Unavailable<>(side.silence());
     } finally {
       if (!(result instanceof LockResult.Acquired)) {
         holder.release();
@@ -292,7 +291,7 @@ public final class Locks {
     if (held.refuses(wanted)) {
       return new LockResult.Unavailable<>(STOPPING);
     }
-    return holder.isAlive()
+    return holder.isAlive() && side.isHeld()
         ? new LockResult.Acquired<>(new Acquisition(holder))
         : new LockResult.Busy<>();
   }
@@ -312,7 +311,7 @@ public final class Locks {
 
     @Override
     public boolean isHeld() {
-      boolean isHeld = !isClosed.get() && holder.isAlive() && tenure.isHeld() && !held.isClosed();
+      boolean isHeld = !isClosed.get() && holder.isAlive() && side.isHeld() && !held.isClosed();
       if (isHeld) {
         holder.checks.checked();
       }

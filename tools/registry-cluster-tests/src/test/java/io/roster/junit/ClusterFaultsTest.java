@@ -223,8 +223,8 @@ class ClusterFaultsTest {
   }
 
   @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
-  void names_groups_and_locks_are_per_side_until_the_heal(Mode mode) {
-    try (var cluster = mode.start(3)) {
+  void names_groups_and_locks_are_per_side_until_the_heal() {
+    try (var cluster = Mode.startWithLocksOnEverySide(3)) {
       var a = cluster.node("a");
       var c = cluster.node("c");
       Pid onA = spawnIdle(a);

@@ -56,8 +56,8 @@ class ClusterSupervisionTest {
   }
 
   @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
-  void a_heal_keeps_the_losers_down_and_restarts_the_children_linked_to_them(Mode mode) {
-    try (var cluster = mode.start(2)) {
+  void a_heal_keeps_the_losers_down_and_restarts_the_children_linked_to_them() {
+    try (var cluster = Mode.startWithLocksOnEverySide(2)) {
       cluster.split("b");
       var owners = cluster.nodes().stream().map(it -> supervise(it, child("owner"))).toList();
       var linked = cluster.nodes().stream().map(it -> supervise(it, child("linked"))).toList();
@@ -180,7 +180,7 @@ class ClusterSupervisionTest {
     }
   }
 
-  @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
+  @ModeTest
   void a_restart_that_needs_a_lock_waits_for_the_quorum(Mode mode) {
     try (var cluster = mode.start(3)) {
       RosterNode c = cluster.node("c");

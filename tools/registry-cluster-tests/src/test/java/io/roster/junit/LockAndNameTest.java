@@ -22,8 +22,8 @@ class LockAndNameTest {
 
   private final TestCluster cluster;
 
-  LockAndNameTest(Mode mode) {
-    cluster = mode.start(2);
+  LockAndNameTest() {
+    cluster = Mode.startWithLocksOnEverySide(2);
   }
 
   @BeforeEach
@@ -129,7 +129,7 @@ class LockAndNameTest {
   private Lease leaseOnSideOfA() {
     cluster.heal();
     if (cluster.nodes().size() < 3) {
-      cluster.addNode("c");
+      cluster.addNode(Mode.options("c").withLocksOnEverySide(true));
     }
     Lease lease = cluster.client("a").lease(LONG);
     cluster.settle();

@@ -203,30 +203,29 @@ class LocksTest {
     assertThat(waiting.join()).isInstanceOf(LockResult.Acquired.class);
   }
 
-  @ModeTest
-  void after_a_split_the_holder_of_the_lower_token_gets_an_exit_signal(Mode mode) {
-    var taken = new CompletableFuture<HeldLock>();
-    Pid first =
-        a.system()
-            .spawn(
-                self -> {
-                  taken.complete(onA.tryLock("l").orElseThrow());
-                  self.receive();
-                });
-    var end = a.system().watchExit(first);
-    assertThat(taken).succeedsWithin(TIMEOUT);
-    await().atMost(TIMEOUT).until(() -> !onB.list().isEmpty());
-    cluster.split("a");
-    var second = onB.lock("l", TIMEOUT).orElseThrow();
+  @ModeTest(onlyWithoutVoters = GRANTS_IN_A_SPLIT)
+  void after_a_split_the_holder_of_the_lower_token_gets_an_exit_signal() {
+    try (var sides = Mode.startWithLocksOnEverySide(2)) {
+      RosterNode older = sides.node("b");
+      var taken = new CompletableFuture<HeldLock>();
+      Pid first =
+          older
+              .system()
+              .spawn(
+                  self -> {
+                    taken.complete(older.locks().tryLock("l").orElseThrow());
+                    self.receive();
+                  });
+      var end = older.system().watchExit(first);
+      assertThat(taken).succeedsWithin(TIMEOUT);
+      sides.split("b");
+      var second = sides.node("a").locks().lock("l", TIMEOUT).orElseThrow();
 
-    cluster.heal();
+      sides.heal();
 
-    assertThat(end.await(TIMEOUT))
-        .containsInstanceOf(
-            mode.hasVoters(GRANTS_IN_A_SPLIT)
-                ? ExitReason.QuorumLost.class
-                : ExitReason.NameConflict.class);
-    assertThat(second.isHeld()).isTrue();
+      assertThat(end.await(TIMEOUT)).containsInstanceOf(ExitReason.NameConflict.class);
+      assertThat(second.isHeld()).isTrue();
+    }
   }
 
   @ModeTest

@@ -45,6 +45,12 @@ public enum Mode {
     return start(nodes, "", modules);
   }
 
+  /** For tests of the conflicts between two holders of a lock, which voters never have. */
+  static TestCluster startWithLocksOnEverySide(int nodes) {
+    var names = TestCluster.optionsOf(nodes, false).stream().map(it -> it.name().value());
+    return DEFAULT.start(names.map(it -> options(it).withLocksOnEverySide(true)).toList());
+  }
+
   public TestCluster start(int nodes, String store, RosterModule... modules) {
     var all = TestCluster.optionsOf(nodes, false).stream().map(it -> options(it.name().value()));
     return start(all.toList(), TestStore.of(store), modules);

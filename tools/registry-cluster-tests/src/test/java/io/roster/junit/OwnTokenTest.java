@@ -112,8 +112,8 @@ class OwnTokenTest {
   }
 
   @ModeTest(onlyWithoutVoters = Difference.GRANTS_IN_A_SPLIT)
-  void the_token_of_a_lock_stays_although_its_node_has_counted_as_dead(Mode mode) {
-    try (var cluster = mode.start(3)) {
+  void the_token_of_a_lock_stays_although_its_node_has_counted_as_dead() {
+    try (var cluster = Mode.startWithLocksOnEverySide(3)) {
       RosterNode a = cluster.node("a");
       HeldLock lock = a.locks().tryLock(NAME).orElseThrow();
       cluster.settle();

@@ -133,6 +133,15 @@ public final class LockTurns {
     lines.remove(name);
   }
 
+  /** Whether a lock is held or requested. */
+  public synchronized boolean isInUse() {
+    return !lines.isEmpty();
+  }
+
+  public synchronized boolean isAnyHeld() {
+    return lines.values().stream().anyMatch(it -> it.isHeld);
+  }
+
   /** Refuses all present and later waiters. */
   public synchronized void close() {
     isClosed = true;

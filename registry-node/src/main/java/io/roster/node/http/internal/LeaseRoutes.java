@@ -121,7 +121,8 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
           // As text, because JavaScript rounds large numbers.
           case RegistryReply.Granted granted ->
               Map.of("fencingToken", Long.toString(granted.token()));
-          case RegistryReply.Done _ -> Map.of();
+          case RegistryReply.Done done ->
+              done.isForNamesOnly() ? Map.of("namesOnly", true) : Map.of();
           case RegistryReply.Taken taken ->
               throw Code.TAKEN.because("it is owned by " + describe(taken.owner()));
           case RegistryReply.Failed failed -> throw HttpFailure.of(failed);

@@ -37,7 +37,9 @@ import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.ClientLeases;
 import io.roster.node.leases.internal.protocol.LeaseResources;
 import io.roster.node.leases.wire.LeaseCodec;
+import io.roster.node.locks.internal.LockSide;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.LockMajority;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.LeasedNames;
@@ -328,6 +330,11 @@ final class LeasePart {
   }
 
   private final class Resources implements LeaseResources {
+
+    @Override
+    public LockMajority majority() {
+      return LockSide.of(system);
+    }
 
     @Override
     public LineTable lines() {

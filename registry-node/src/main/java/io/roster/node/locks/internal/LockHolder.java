@@ -16,7 +16,6 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.internal.conflict.LockOwners;
-import io.roster.node.quorum.internal.Tenure;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ public final class LockHolder {
   public final CheckPace checks;
 
   private final ProcessSystem system;
-  private final Tenure tenure;
+  private final LockSide side;
   private final Pid pid;
   private final String name;
   private final Object owner;
@@ -47,9 +46,9 @@ public final class LockHolder {
   /** The code under the lock, from the first acquisition until the last is closed. */
   private volatile @Nullable Holder code;
 
-  private LockHolder(ProcessSystem system, Tenure tenure, Owned lock) {
+  private LockHolder(ProcessSystem system, LockSide side, Owned lock) {
     this.system = system;
-    this.tenure = tenure;
+    this.side = side;
     checks = new CheckPace(system.ticker());
     name = lock.name().value();
     owner = lock.owner();
@@ -73,8 +72,9 @@ public final class LockHolder {
   }
 
   /** Starts a holder that exits with the owner of the lock. */
-  public static LockHolder start(ProcessSystem system, Tenure tenure, Owned lock) {
-    var holder = new LockHolder(system, tenure, lock);
+  public static LockHolder start(ProcessSystem system, LockSide side, Owned lock) {
+    var holder = new LockHolder(system, side, lock);
+    side.add(holder.pid);
     system.whenExited(holder.pid, holder::onExit);
     if (lock.owner() instanceof Pid process) {
       holder.tieTo(process);
@@ -122,7 +122,7 @@ public final class LockHolder {
             return;
           }
           if (reason instanceof ExitReason.QuorumLost) {
-            tenure.end(owner);
+            side.end(owner);
           } else {
             signal(owner, reason);
           }
@@ -192,7 +192,7 @@ public final class LockHolder {
     long step = currentStep();
     synchronized (this) {
       if (--unclosed == 0) {
-        if (!isHeld || !tenure.isHeld()) {
+        if (!isHeld || !side.isHeld()) {
           lose("it was no longer held");
         }
         endCode();

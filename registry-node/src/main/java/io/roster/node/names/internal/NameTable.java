@@ -46,6 +46,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private final TableState state;
   private final StoreSync store;
   private final Registrations registrations;
+  private final LockWitness witness;
+  private final LockChecks checks;
   private final Arrivals arrivals;
   private final Disputes disputes;
   private final ClaimSweep sweep;
@@ -70,7 +72,9 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state.onRaised = store::writeBack;
     sweep = new ClaimSweep(state, store);
     pace = new DeltaPace(nowNanos);
-    registrations = new Registrations(state, store);
+    witness = new LockWitness(state);
+    checks = new LockChecks(state, witness);
+    registrations = new Registrations(state, store, witness, checks);
     arrivals = new Arrivals(state);
     disputes = new Disputes(state, store, arrivals);
     lastTickNanos = nowNanos;
@@ -168,6 +172,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state.claimants.followLocks(owners, grace);
   }
 
+  /** Call it before the first input. */
+  public void followMajority(LockMajority majority) {
+    state.majority = majority;
+  }
+
   /** The local processes that have a claim. Thread-safe. */
   public List<Pid> localOwners() {
     return Streams.stream(state.index.table.rows())
@@ -182,12 +191,15 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         && sweep.isIdle()
         && !state.isBusy()
         && registrations.isIdle()
+        && witness.isIdle()
         && disputes.isIdle()
         && state.awaited.isIdle()
         && store.isIdle();
   }
 
   private List<NamesEffect> effects(boolean flush) {
+    checks.reviewChanged();
+    witness.proceed();
     disputes.proceed();
     store.proceed();
     if (flush) {
@@ -261,8 +273,12 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         state.index.reservationChanged(reservation);
       }
       case NamesInput.Stands(Pid pid, var standing) -> reservations.set(pid, standing);
-      case NamesInput.Merged(NodeId peer, boolean isMerged) ->
-          reservations.setMerged(peer, isMerged);
+      case NamesInput.Merged(NodeId peer, boolean isMerged) -> {
+        reservations.setMerged(peer, isMerged);
+        if (isMerged) {
+          witness.synced(peer);
+        }
+      }
     }
   }
 
@@ -288,6 +304,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   }
 
   private void memberDown(NodeId node, PeerStream stream) {
+    witness.memberDown(node);
     table().complete.remove(node);
     if (stream.hasClaims()) {
       sweep.start(node);
@@ -329,6 +346,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         inBulk(all, one -> disputes.contested(from, one));
       }
       case NamesMessage.Verdicts(var all) -> inBulk(all, one -> disputes.decided(stream, one));
+      case NamesMessage.CheckLock question -> witness.asked(from, question);
+      case NamesMessage.LockChecked(var question) -> checks.agreed(from, question);
       case NamesMessage.OfLog _ -> {}
       default -> throw new IllegalArgumentException("expected a table message, got: " + message);
     }
@@ -381,6 +400,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   }
 
   private void runTimers(long nowNanos) {
+    witness.tick();
+    checks.tick();
     registrations.tick();
     state.claimants.tick();
     disputes.tick();

@@ -65,6 +65,14 @@ public sealed interface NamesMessage {
   record Verified(List<Registered> registrations, List<Boolean> valid, boolean endsDoubts)
       implements NamesMessage {}
 
+  /**
+   * Asks whether the receiver knows no other holder of a lock, and has the claim if it {@code
+   * isClaimed}. There is no reply otherwise.
+   */
+  record CheckLock(Registered claim, boolean isClaimed) implements NamesMessage {}
+
+  record LockChecked(CheckLock question) implements NamesMessage {}
+
   /** Reports claims of the sender that lose if the receiver confirms its own. */
   record Contest(List<Dispute> disputes) implements NamesMessage {}
 

@@ -6,6 +6,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.LockMajority.Standing;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.NamesMessage.Registered;
 import io.roster.node.names.internal.table.Tokens;
@@ -18,13 +19,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Runs the registrations of local processes, one at a time per name.
  *
  * <p>A registration is a compare-and-set in the store. If the replica or the store shows another
  * owner, this node checks with that owner's node first. Registration then succeeds if the owner has
- * just released the name, and fails if it still holds it.
+ * just released the name, and fails if it still holds it. A lock also needs its {@link LockChecks}.
  */
 final class Registrations {
 
@@ -32,21 +34,26 @@ final class Registrations {
   private static final long PAUSE_NANOS = 100_000_000L;
   private static final int UNKNOWN_NODE_RETRIES_MAX = 20;
   private static final int WAITING_MAX = 200_000;
+  private static final String MAJORITY = "a majority of the nodes";
 
   private final TableState state;
 
   private final StoreSync store;
+  private final LockWitness witness;
+  private final LockChecks checks;
   private final Map<Pid, Set<Attempt>> byPid = new HashMap<>();
   private int pending;
+  private boolean isAdvancing;
   private final Map<ProcessName, ArrayDeque<Attempt>> waiting = new HashMap<>();
 
   /** Names whose next attempt can start. The queue avoids deep recursion. */
   private final ArrayDeque<ProcessName> ready = new ArrayDeque<>();
 
-  Registrations(TableState state, StoreSync store) {
+  Registrations(TableState state, StoreSync store, LockWitness witness, LockChecks checks) {
     this.state = state;
-
     this.store = store;
+    this.witness = witness;
+    this.checks = checks;
   }
 
   boolean isIdle() {
@@ -145,9 +152,18 @@ final class Registrations {
     advance();
   }
 
+  /** A check can end within {@link #decide}, so this must not run inside itself. */
   private void advance() {
-    for (var name = ready.poll(); name != null; name = ready.poll()) {
-      head(name).filter(next -> next.phase == Phase.QUEUED).ifPresent(next -> decide(next));
+    if (isAdvancing) {
+      return;
+    }
+    isAdvancing = true;
+    try {
+      for (var name = ready.poll(); name != null; name = ready.poll()) {
+        head(name).filter(next -> next.phase == Phase.QUEUED).ifPresent(next -> decide(next));
+      }
+    } finally {
+      isAdvancing = false;
     }
   }
 
@@ -163,6 +179,10 @@ final class Registrations {
   }
 
   private void timedOut(Attempt attempt) {
+    if (needsMajority(attempt) && state.majority.standing().lacksMajority()) {
+      finish(attempt, new Registration.Refused(attempt.name, state.majority.refusal()));
+      return;
+    }
     var holder = attempt.verifying;
     boolean held = takesSilenceForOwner(attempt) && holder.isPresent();
     finish(attempt, held ? attempt.taken(holder.get()) : attempt.timedOut());
@@ -170,6 +190,10 @@ final class Registrations {
 
   /** Starts or retries an attempt. */
   private void decide(Attempt attempt) {
+    if (needsMajority(attempt) && state.majority.standing() == Standing.LOST) {
+      finish(attempt, new Registration.Refused(attempt.name, state.majority.refusal()));
+      return;
+    }
     // A replaced local claim stays in the table briefly, but no longer holds the name.
     var own = state.own.claim(attempt.name).filter(claim -> !state.index.isReplaced(claim));
     var holder =
@@ -227,8 +251,80 @@ final class Registrations {
           take(attempt, restored(attempt, reserved, Optional.empty()));
       case Mode.Replace() when reservation.isPresent() ->
           take(attempt, inTenureOf(reservation.get(), first(attempt)));
+      case Mode.Unique() when needsMajority(attempt) && !attempt.isChecked -> checkFree(attempt);
       default -> take(attempt, first(attempt));
     }
+  }
+
+  private boolean needsMajority(Attempt attempt) {
+    return Claim.isLock(attempt.name)
+        && attempt.request.mode() instanceof Mode.Unique
+        && state.majority.standing() != Standing.EXEMPT;
+  }
+
+  private void checkFree(Attempt attempt) {
+    Optional<Claim> departed = witness.departedHolder(attempt.name);
+    if (departed.isPresent()) {
+      finish(attempt, attempt.taken(departed.get()));
+    } else if (state.majority.standing() == Standing.AWAITED) {
+      pause(attempt, MAJORITY);
+    } else {
+      check(
+          attempt,
+          Phase.CHECKING,
+          isFree -> {
+            attempt.isChecked = isFree;
+            if (isFree) {
+              decide(attempt);
+            } else {
+              pause(attempt, "the release by another holder");
+            }
+          });
+    }
+  }
+
+  /** A claim that meets a rival is withdrawn, and a new attempt asks who has the lock. */
+  private void confirm(Attempt attempt, Claim claim) {
+    if (witness.knowsRival(attempt.name, state.self)) {
+      store.rollBack(attempt.name, attempt.id);
+      repeat(attempt);
+      return;
+    }
+    state.hold(claim);
+    check(
+        attempt,
+        Phase.CONFIRMING,
+        isAlone -> {
+          if (isAlone) {
+            finish(attempt, attempt.registered());
+          } else {
+            withdraw(attempt);
+            repeat(attempt);
+          }
+        });
+  }
+
+  private void check(Attempt attempt, Phase phase, Consumer<Boolean> then) {
+    attempt.phase = phase;
+    attempt.waitsFor = MAJORITY;
+    var claim = new Registered(attempt.name, attempt.id);
+    checks.start(
+        new NamesMessage.CheckLock(claim, phase == Phase.CONFIRMING), then.andThen(_ -> advance()));
+  }
+
+  private void withdraw(Attempt attempt) {
+    state
+        .own
+        .claim(attempt.name)
+        .filter(it -> it.id().equals(attempt.id))
+        .ifPresent(state::dropAfterExit);
+    store.rollBack(attempt.name, attempt.id);
+  }
+
+  private void repeat(Attempt attempt) {
+    attempt.phase = Phase.QUEUED;
+    remove(attempt);
+    begin(attempt.request);
   }
 
   /** With a tenure of its own, the claim would look like a newer rival from a split. */
@@ -431,6 +527,7 @@ final class Registrations {
 
   private void react(Attempt attempt, StoreAnswer answer) {
     switch (answer) {
+      case StoreAnswer.Granted(Claim claim) when needsMajority(attempt) -> confirm(attempt, claim);
       case StoreAnswer.Granted(Claim claim) -> {
         if (attempt.keepsToken()) {
           store.holdStored(claim);
@@ -479,11 +576,23 @@ final class Registrations {
 
   private void pause(Attempt attempt, String waitsFor) {
     attempt.phase = Phase.PAUSING;
+    attempt.isChecked = false;
     attempt.waitsFor = waitsFor;
     attempt.untilNanos = state.nowNanos + PAUSE_NANOS;
   }
 
   private void finish(Attempt attempt, Registration registration) {
+    if (attempt.phase == Phase.CHECKING || attempt.phase == Phase.CONFIRMING) {
+      checks.cancel(attempt.name);
+    }
+    if (attempt.phase == Phase.CONFIRMING && !(registration instanceof Registration.Registered)) {
+      withdraw(attempt);
+    }
+    remove(attempt);
+    answer(attempt.request, registration);
+  }
+
+  private void remove(Attempt attempt) {
     boolean asking = attempt.phase == Phase.TAKING;
     boolean held = state.own.holds(attempt.name, attempt.id);
     attempt.phase = Phase.DONE;
@@ -500,7 +609,6 @@ final class Registrations {
         byPid.remove(attempt.request.pid());
       }
     }
-    answer(attempt.request, registration);
     var queue = waiting.get(attempt.name);
     if (queue == null) {
       return;
@@ -545,6 +653,9 @@ final class Registrations {
 
     /** Whether the store may have granted the claim in a reply that was lost. */
     boolean uncertain;
+
+    /** Whether a majority has just said that it knows no holder of the lock. */
+    boolean isChecked;
 
     int unknownNodeRetries;
 
@@ -596,6 +707,10 @@ final class Registrations {
     /** Reading the owner from the store. */
     FINDING,
     PAUSING,
+    /** Asking a majority whether the lock is free. */
+    CHECKING,
+    /** It claims the lock, and waits until a majority has the claim. */
+    CONFIRMING,
     /** It has the name, and waits until the former owner's node knows. */
     ANNOUNCING,
     /** The caller has its result. A late grant is rolled back. */

@@ -46,6 +46,8 @@ final class TableState {
   /** Whether a link or monitor has reported the exit of a claim's owner. */
   Predicate<Claim> hasExited = _ -> false;
 
+  LockMajority majority = LockMajority.NONE;
+
   private long registrations;
   private long bulk;
   private long bulkNanos;

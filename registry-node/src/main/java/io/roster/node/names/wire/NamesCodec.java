@@ -11,6 +11,7 @@ import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.NamesMessage.Change;
 import io.roster.node.names.internal.table.Tokens;
+import io.roster.proto.names.LockCheck;
 import io.roster.proto.names.NamesFrame;
 import io.roster.proto.names.TransferAnswer;
 import java.util.ArrayList;
@@ -84,6 +85,8 @@ public final class NamesCodec {
         var out = frame.getTransferRequestBuilder().setRequest(request).setName(name.value());
         out.setFrom(ClaimCodec.encode(from)).setTo(ClaimCodec.encode(to));
       }
+      case NamesMessage.CheckLock question -> frame.setCheckLock(encode(question));
+      case NamesMessage.LockChecked(var question) -> frame.setLockChecked(encode(question));
       case NamesMessage.Budget(long limit) -> frame.setBudgetBytes(limit);
       case NamesMessage.Confirm(long question, var claim) ->
           frame.getConfirmBuilder().setNumber(question).setClaim(encode(claim));
@@ -121,6 +124,17 @@ public final class NamesCodec {
         case NamesMessage.Left(long id, boolean mayReturn) -> one.setId(id).setMayReturn(mayReturn);
       }
     }
+  }
+
+  private static LockCheck encode(NamesMessage.CheckLock question) {
+    return LockCheck.newBuilder()
+        .setClaim(encode(question.claim()))
+        .setIsClaimed(question.isClaimed())
+        .build();
+  }
+
+  private static NamesMessage.CheckLock decodeCheck(LockCheck in) {
+    return new NamesMessage.CheckLock(decode(in.getClaim()), in.getIsClaimed());
   }
 
   private static NamesMessage decodeWaiters(NamesFrame frame) {
@@ -221,6 +235,8 @@ public final class NamesCodec {
             in.getRequest(), name, ClaimCodec.decode(in.getFrom()), ClaimCodec.decode(in.getTo()));
       }
       case BUDGET_BYTES -> new NamesMessage.Budget(frame.getBudgetBytes());
+      case CHECK_LOCK -> decodeCheck(frame.getCheckLock());
+      case LOCK_CHECKED -> new NamesMessage.LockChecked(decodeCheck(frame.getLockChecked()));
       case CONFIRM ->
           new NamesMessage.Confirm(
               frame.getConfirm().getNumber(), decode(frame.getConfirm().getClaim()));

@@ -18,6 +18,7 @@ import io.roster.node.leases.internal.protocol.ClientLeases;
 import io.roster.node.leases.internal.protocol.LeaseResources;
 import io.roster.node.leases.wire.LeaseCodec;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.LockMajority;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.turns.LineInput;
@@ -153,6 +154,11 @@ final class SimClientLeases implements LeaseResources {
     } else {
       registered(request, new Registration.NotAlive(register.name(), register.process()));
     }
+  }
+
+  @Override
+  public LockMajority majority() {
+    return node.majority;
   }
 
   @Override

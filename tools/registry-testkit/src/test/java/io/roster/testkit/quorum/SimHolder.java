@@ -2,12 +2,15 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.net.internal.lease.LoneGrants;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
+import io.roster.node.names.claim.Claim;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -126,18 +129,32 @@ final class SimHolder {
         new RegistryRequest.Renew(id),
         RENEWAL_TIMEOUT_MILLIS,
         reply -> {
-          if (reply instanceof RegistryReply.Done(long kept)
+          if (reply instanceof RegistryReply.Done(long kept, _)
               && kept != 0
               && names.values().stream().anyMatch(it -> it.token() > kept)) {
             lose("the voters have lost a grant");
           }
-          boolean isConfirmed = reply instanceof RegistryReply.Done && isAlive();
+          boolean isConfirmed =
+              reply instanceof RegistryReply.Done done
+                  && !(done.isForNamesOnly() && usesLock())
+                  && isAlive();
           validUntilNanos = isConfirmed ? sentNanos + VALID_NANOS : validUntilNanos;
           cluster.after(isConfirmed ? 1_000 : 100, this::renew);
           if (isConfirmed) {
             loneGrants.nextAudit(sentNanos).ifPresent(this::audit);
           }
         });
+  }
+
+  private boolean usesLock() {
+    return Sets.union(names.keySet(), changing).stream().anyMatch(it -> held(it).isLock());
+  }
+
+  /** This class writes a lock with its prefix. */
+  private static RegistryRequest.Held held(String name) {
+    boolean isLock = name.startsWith(Claim.LOCK_PREFIX);
+    return new RegistryRequest.Held(
+        name.substring(isLock ? Claim.LOCK_PREFIX.length() : 0), isLock);
   }
 
   private void audit(RegistryRequest.Audit audit) {
@@ -167,8 +184,11 @@ final class SimHolder {
       var metadata = new HashMap<>(labels);
       metadata.put("by", id);
       metadata.put("revision", Integer.toString(revision));
+      var held = held(name);
       change(
-          () -> new RegistryRequest.Acquire(id, name, false, metadata, waitMillis, generation),
+          () ->
+              new RegistryRequest.Acquire(
+                  id, held.name(), held.isLock(), metadata, waitMillis, generation),
           reply -> {
             if (reply instanceof RegistryReply.Granted(long token, _)) {
               Held before = names.get(name);
@@ -184,8 +204,10 @@ final class SimHolder {
   void release(String name) {
     if (isAlive() && changing.add(name)) {
       names.remove(name);
-      loneGrants.forget(new RegistryRequest.Held(name, false));
-      change(() -> new RegistryRequest.Release(id, name, false, generation), _ -> {});
+      var held = held(name);
+      loneGrants.forget(held);
+      change(
+          () -> new RegistryRequest.Release(id, held.name(), held.isLock(), generation), _ -> {});
     }
   }
 
@@ -206,7 +228,7 @@ final class SimHolder {
             }
             cluster.after(100, () -> change(next, then));
           } else {
-            changing.remove(change.name());
+            changing.remove(LeasedName.of(change).value());
             loneGrants.changed(change, reply);
             then.accept(reply);
           }

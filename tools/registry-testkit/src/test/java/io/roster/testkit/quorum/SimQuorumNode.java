@@ -25,6 +25,7 @@ import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.wire.NamesCodec;
+import io.roster.node.quorum.internal.protocol.MajorityInput;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureInput;
@@ -83,6 +84,7 @@ final class SimQuorumNode {
   final NameTable table;
 
   final Optional<SimLog> log;
+  final SimMajority majority;
   final SimLines lines;
   final SimClientLeases clients;
   private final Host<TenureInput, TenureEffect> tenure;
@@ -127,6 +129,8 @@ final class SimQuorumNode {
             }
           };
     }
+    majority = new SimMajority(cluster, this, quorumThread);
+    table.followMajority(majority);
     lines = new SimLines(cluster, this, namesThread);
     table.followWaiters(lines.table::hasLine);
     clients = new SimClientLeases(cluster, this, log.isPresent() ? namesThread : thirdThread);
@@ -208,6 +212,7 @@ final class SimQuorumNode {
       tenure.send(isUp ? new TenureInput.LinkUp(peer) : new TenureInput.LinkDown(peer));
     }
     log.ifPresent(it -> it.setLink(peer, isUp));
+    majority.send(isUp ? new MajorityInput.LinkUp(peer, true) : new MajorityInput.LinkDown(peer));
     int protocol = ClusterFeature.NEWEST;
     clients.send(
         isUp ? new ClientLeaseInput.LinkUp(peer, protocol) : new ClientLeaseInput.LinkDown(peer));
@@ -298,6 +303,18 @@ final class SimQuorumNode {
     }
   }
 
+  /** Without voters, the loss of the majority ends only the processes that want or hold a lock. */
+  void loseLocks() {
+    isInGrace = true;
+    endAll(alive.values().stream().filter(it -> Claim.isLock(it.name)).map(it -> it.pid).toList());
+  }
+
+  void endGrace() {
+    isInGrace = false;
+    warned.forEach(this::kill);
+    warned.clear();
+  }
+
   /** Sorts them, because the order of a set can differ between two runs of a seed. */
   private void endAll(Collection<Pid> owners) {
     owners.stream().sorted(Comparator.comparingLong(Pid::serial)).forEach(this::end);
@@ -344,9 +361,7 @@ final class SimQuorumNode {
       }
       case TenureEffect.WarnOwners() -> endAll(table.localOwners());
       case TenureEffect.KillOwners() -> {
-        isInGrace = false;
-        warned.forEach(this::kill);
-        warned.clear();
+        endGrace();
         sendToRegistry(RaftRegistry::ownersEnded);
       }
       case TenureEffect.Left() -> {

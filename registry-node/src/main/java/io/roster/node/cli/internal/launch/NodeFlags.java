@@ -36,6 +36,12 @@ public final class NodeFlags {
             "NAME",
             "quorum.voters",
             "Voting nodes, such as a,b,c. Only a side with a majority of them decides. Default: no quorum."),
+        flag(
+                "--locks-on-every-side",
+                "",
+                "cluster.locks-on-every-side",
+                "Grant locks on every side of a split, so that one can have two holders.")
+            .type(boolean.class),
         list(
             "--client-owns",
             "PREFIX",

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * which the limit of a lease keeps short.
  */
 public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
+  /** Sorts just before all locks. */
+  private static final ProcessName LOCKS = new ProcessName(Claim.LOCK_PREFIX);
+
   private final List<Flat> sorted = new ArrayList<>(0);
 
   @SuppressWarnings("ArrayRecordComponent") // it is never compared
@@ -48,6 +52,13 @@ public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
             name.value().getBytes(UTF_8),
             Arrays::compareUnsigned)
         : -1;
+  }
+
+  public boolean hasLock() {
+    int next = -search(LOCKS) - 1;
+    return next >= 0
+        && next < sorted.size()
+        && new String(sorted.get(next).name, UTF_8).startsWith(Claim.LOCK_PREFIX);
   }
 
   /** The names as they are now, for any thread. Only those that are read become objects. */

@@ -104,6 +104,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     agenda = new Agenda(nowNanos);
     pulseNanos = nowNanos;
     peers = new LeasePeers(self, agenda, limits);
+    peers.majority = resources.majority();
     records = new LeaseRecords(peers, effects::add);
     rounds = new LeaseRounds(peers, agenda);
     table = new NameRequests(effects::add, rounds, limits);
@@ -228,11 +229,11 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case ClientLeaseInput.Request(long ticket, Audit audit) ->
           router.audit(audit, replyTo(ticket));
       case ClientLeaseInput.Request(long ticket, Renew renew) ->
-          router.renew(renew, replyTo(ticket));
+          router.renew(renew, replyToRenewal(ticket));
       case ClientLeaseInput.Request(long ticket, OfLease request) ->
           router.route(request, replyTo(ticket));
       case ClientLeaseInput.RenewMany(long ticket, List<String> leases) ->
-          router.renewMany(leases, replyTo(ticket));
+          router.renewMany(leases, replyToRenewal(ticket));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
       case ClientLeaseInput.Received(NodeId from, LeaseBatch batch) ->
           peers.channel(from).ifPresent(channel -> receive(channel, batch));
@@ -272,6 +273,12 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   private Consumer<RegistryReply> replyTo(long ticket) {
     return reply -> effects.add(new ClientLeaseEffect.Reply(ticket, reply));
+  }
+
+  /** Rule NAMES_ONLY: this side may not know of a lock that the majority has granted the lease. */
+  private Consumer<RegistryReply> replyToRenewal(long ticket) {
+    return reply ->
+        replyTo(ticket).accept(peers.mayMissLocks() ? LeaseReplies.forNamesOnly(reply) : reply);
   }
 
   private void startSession(LeaseChannel channel) {

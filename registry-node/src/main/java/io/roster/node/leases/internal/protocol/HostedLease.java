@@ -3,6 +3,7 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
@@ -10,6 +11,7 @@ import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.EndReasons;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -131,8 +133,21 @@ final class HostedLease {
     }
     switch (request) {
       case Renew _ -> renew(reply);
+      case Acquire lock when lock.isLock() && peers.locksNeedMajority() ->
+          names.change(lock, since, reply.andThen(this::coverRenewalsElsewhere));
       case Change change -> names.change(change, since, reply);
       case Revoke _, Audit _ -> throw new IllegalStateException("invariant: not for a host");
+    }
+  }
+
+  /**
+   * Rule NAMES_ONLY: a node that lacks the grant may have confirmed a renewal, and does not warn
+   * the holder before its quorum lease runs out.
+   */
+  private void coverRenewalsElsewhere(RegistryReply reply) {
+    if (reply instanceof RegistryReply.Granted) {
+      long unwarnedNanos = writer.hasSilentPeer() ? TenureTiming.HOLD.toNanos() : 0;
+      deadlineNanos = Math.max(deadlineNanos, agenda.now() + unwarnedNanos + record.ttlNanos);
     }
   }
 
@@ -146,6 +161,15 @@ final class HostedLease {
       reply.accept(LeaseReplies.NOT_HERE);
       return;
     }
+    if (peers.needsMajority(record)) {
+      writer.confirm(
+          outcome ->
+              reply.accept(
+                  outcome != LeaseRounds.Outcome.FAILED && renewConfirmed()
+                      ? LeaseReplies.DONE
+                      : LeaseReplies.NOT_HERE));
+      return;
+    }
     extend();
     if (peers.isSick()) {
       // The others take the leases of a sick node, which may never hear of that.
@@ -155,17 +179,34 @@ final class HostedLease {
     }
   }
 
+  /**
+   * Counts a renewal that a majority has confirmed. A late one must not keep a lease that the
+   * majority has let expire.
+   */
+  boolean renewConfirmed() {
+    boolean isRenewed = !writer.isOver() && isRunning();
+    if (isRenewed) {
+      extend();
+    }
+    return isRenewed;
+  }
+
   /** Returns false, and does nothing, if a renewal needs more than a new deadline. */
   boolean renewAtOnce() {
-    boolean isPlain = !isStarting() && !isInDoubt() && record.lost.isEmpty() && !peers.isSick();
+    boolean isPlain = isPlain();
     if (isPlain) {
       extend();
     }
     return isPlain;
   }
 
+  /** Whether nothing but a lock could keep it from being renewed at once. */
+  boolean isPlain() {
+    return !isStarting() && !isInDoubt() && record.lost.isEmpty() && !peers.isSick();
+  }
+
   private void extend() {
-    deadlineNanos = agenda.now() + record.ttlNanos;
+    deadlineNanos = Math.max(deadlineNanos, agenda.now() + record.ttlNanos);
   }
 
   private void expireWhenDue() {

@@ -163,7 +163,7 @@ final class LeaseNames {
         acquire(name, LeasedName.metadataOf(name, acquire), acquire.isOutOfTurn(), reply);
       } else {
         release(name, false);
-        writer.replyWhenConfirmed(LeaseReplies.DONE, reply);
+        writer.replyReleased(name, reply);
       }
     }
   }

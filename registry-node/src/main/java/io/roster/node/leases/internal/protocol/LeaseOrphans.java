@@ -48,6 +48,10 @@ final class LeaseOrphans {
       orphans.remove(record.key);
       return;
     }
+    if (!orphans.containsKey(record.key) && peers.needsMajority(record)) {
+      // Rule MAJORITY: the host's last grants may have reached only some of the nodes.
+      records.send(record, false, peers.channels());
+    }
     orphans.merge(
         record.key,
         new Orphan(term, agenda.now()),
@@ -82,7 +86,8 @@ final class LeaseOrphans {
   private void handle(LeaseRecord record, long sinceNanos) {
     long endNanos = Math.max(sinceNanos + record.ttlNanos, record.keptUntilNanos);
     dueNanos = Math.min(dueNanos, endNanos);
-    if (agenda.now() >= endNanos) {
+    // Rule MAJORITY: the holder of a lock must not hear of an end that the majority does not know.
+    if (agenda.now() >= endNanos && !(peers.lacksMajority() && record.names.hasLock())) {
       var code = Optional.of(EndCause.EXPIRED);
       records.apply(
           new End(record.key, EndReasons.ORPHANED, false, record.history.versions(), code));

@@ -5,12 +5,15 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.names.internal.LockMajority;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The other nodes, their channels, and this node's standing among them. */
@@ -26,6 +29,8 @@ final class LeasePeers {
   private long unlinkedNanos;
   private long returnedNanos = Long.MIN_VALUE;
   private boolean hasMet;
+
+  LockMajority majority = LockMajority.NONE;
 
   LeasePeers(NodeId self, Agenda agenda, ProtocolLimits limits) {
     this.limits = limits;
@@ -69,6 +74,35 @@ final class LeasePeers {
   /** Whether this node is set aside, and can leave the leases of failed hosts to another. */
   boolean isSick() {
     return isAside(self) && !channels.isEmpty();
+  }
+
+  /** Rule MAJORITY: only a majority confirms a step of a lease that holds a lock. */
+  boolean needsMajority(LeaseRecord record) {
+    return locksNeedMajority() && record.names.hasLock();
+  }
+
+  boolean locksNeedMajority() {
+    return majority.standing() != LockMajority.Standing.EXEMPT;
+  }
+
+  /** Whether this node and the peers that agree are a majority. */
+  boolean isMajority(Predicate<LeaseChannel> agrees) {
+    var nodes = new HashSet<>(Set.of(self));
+    channels.values().stream().filter(agrees).forEach(it -> nodes.add(it.peer));
+    return majority.isMajority(nodes);
+  }
+
+  boolean lacksMajority() {
+    return majority.standing().lacksMajority();
+  }
+
+  /** A node that only waits for its first list has been cut off from nobody. */
+  boolean mayMissLocks() {
+    return switch (majority.standing()) {
+      case EXEMPT, HELD -> false;
+      case AWAITED -> !majority.list().isEmpty();
+      case LOST -> true;
+    };
   }
 
   boolean isAlive(NodeId node) {

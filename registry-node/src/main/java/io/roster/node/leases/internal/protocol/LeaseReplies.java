@@ -36,6 +36,15 @@ public final class LeaseReplies {
     return new RegistryReply.Renewed(Collections.nCopies(leases, PENDING));
   }
 
+  static RegistryReply forNamesOnly(RegistryReply renewal) {
+    return switch (renewal) {
+      case Done _ -> new Done(0, true);
+      case RegistryReply.Renewed(var all) ->
+          new RegistryReply.Renewed(all.stream().map(LeaseReplies::forNamesOnly).toList());
+      default -> renewal;
+    };
+  }
+
   public static Failed unavailable(String why) {
     return new Failed(Problem.UNAVAILABLE, why);
   }

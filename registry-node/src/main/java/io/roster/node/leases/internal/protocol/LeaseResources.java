@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.names.internal.LockMajority;
 import io.roster.node.names.internal.turns.LineTable;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,10 @@ public interface LeaseResources {
 
   /** Who waits for which name. It may lag behind {@link ClientLeaseEffect.ToLines}. */
   LineTable lines();
+
+  default LockMajority majority() {
+    return LockMajority.NONE;
+  }
 
   /** The epoch with which {@code process} claims the name, or zero. */
   default long epochOf(ProcessName name, Pid process) {

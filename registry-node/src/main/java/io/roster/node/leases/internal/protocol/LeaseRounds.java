@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A round needs one peer, if there is one. It also waits briefly for all others, so that no
  * healthy node lacks a change that was confirmed. That is only a courtesy, so it skips a peer that
- * is set aside or keeps being late.
+ * is set aside or keeps being late. For a lease with a lock, it needs a majority.
  *
  * <p>The names of a record travel beside the rounds. A peer does not count for that lease
  * meanwhile. Both nodes know of the transfer before the {@link Seen} arrives that it puts in doubt.
@@ -37,9 +37,9 @@ final class LeaseRounds {
 
   private record Round(long number, long startNanos, boolean wantsAll, List<Waiter> waiters) {}
 
-  private record Waiter(@Nullable LeaseKey key, Consumer<Outcome> then) {}
+  private record Waiter(@Nullable LeaseKey key, boolean needsMajority, Consumer<Outcome> then) {}
 
-  /** Its round is over, but has counted a peer that may have another record of the lease. */
+  /** Its round is over, but lacks a majority, or has counted a peer with another record. */
   private record Straggler(Round round, Waiter waiter) {}
 
   private final LeasePeers peers;
@@ -66,11 +66,15 @@ final class LeaseRounds {
 
   /** Confirms promises and ends, but no record. */
   void confirm(Consumer<Outcome> then) {
-    next.add(new Waiter(null, then));
+    next.add(new Waiter(null, false, then));
   }
 
   void confirm(LeaseKey key, Consumer<Outcome> then) {
-    next.add(new Waiter(key, then));
+    confirm(key, false, then);
+  }
+
+  void confirm(@Nullable LeaseKey key, boolean needsMajority, Consumer<Outcome> then) {
+    next.add(new Waiter(key, needsMajority, then));
   }
 
   /** The peer counts for the lease again when it has seen the next round. */
@@ -177,13 +181,17 @@ final class LeaseRounds {
   private void review(Straggler straggler) {
     Round round = straggler.round;
     Waiter waiter = straggler.waiter;
-    if (isConfirmed(round, waiter.key)) {
+    if (isConfirmed(round, waiter.key) && (!waiter.needsMajority || hasMajority(straggler))) {
       waiter.then.accept(success(round, waiter.key));
     } else if (agenda.now() - round.startNanos >= LeaseTimes.ROUND_TIMEOUT) {
       waiter.then.accept(Outcome.FAILED);
     } else {
       stragglers.add(straggler);
     }
+  }
+
+  private boolean hasMajority(Straggler straggler) {
+    return peers.isMajority(it -> hasSeen(it, straggler.round, straggler.waiter.key));
   }
 
   private void close(Outcome outcome) {
@@ -205,7 +213,7 @@ final class LeaseRounds {
     boolean isInDoubt =
         outcome != Outcome.FAILED && peers.channels().stream().anyMatch(LeaseChannel::hasTransfers);
     for (Waiter waiter : round.waiters) {
-      if (isInDoubt) {
+      if (isInDoubt || (waiter.needsMajority && outcome != Outcome.FAILED)) {
         review(new Straggler(round, waiter));
       } else {
         waiter.then.accept(outcome);

@@ -22,6 +22,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.names.internal.LockMajority;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -293,6 +294,8 @@ final class LeaseRouter {
       Optional<LeaseRecord> record = records.live(key);
       if (!isWanted.getAsBoolean()) {
         fail(LeaseReplies.CANCELLED);
+      } else if (record.filter(this::isRefused).isPresent()) {
+        fail(unavailable(peers.majority.refusal()));
       } else if (record.isPresent()) {
         toHost(record.get());
       } else if (records.ended(key).filter(End::isFinal).isPresent()) {
@@ -300,6 +303,13 @@ final class LeaseRouter {
       } else {
         lookUp();
       }
+    }
+
+    /** Rule MAJORITY: the holder tries another node at once, and this one does not bid in vain. */
+    private boolean isRefused(LeaseRecord record) {
+      return peers.majority.standing() == LockMajority.Standing.LOST
+          && !(request instanceof Revoke)
+          && (record.names.hasLock() || (request instanceof Change change && change.isLock()));
     }
 
     private void toHost(LeaseRecord record) {

@@ -87,6 +87,7 @@ final class LeaseStandIn {
     announce(record);
     rounds.confirm(
         record.key,
+        peers.needsMajority(record),
         outcome ->
             reply.accept(
                 settle(record, startNanos, outcome != LeaseRounds.Outcome.FAILED)
@@ -98,25 +99,41 @@ final class LeaseStandIn {
   void renewMany(List<String> leases, Consumer<RegistryReply> reply) {
     var replies = new ArrayList<>(LeaseReplies.pending(leases.size()).replies());
     var announced = new LinkedHashMap<Integer, LeaseRecord>();
+    var withLocks = new LinkedHashMap<Integer, HostedLease>();
+    boolean needsMajority = false;
     for (int i = 0; i < leases.size(); i++) {
       LeaseKey key = hosted.keyOf(leases.get(i));
       HostedLease lease = hosted.find(key).orElse(null);
       LeaseRecord record = records.live(key).orElse(null);
-      if (lease != null && lease.renewAtOnce()) {
+      boolean hasLock = record != null && peers.needsMajority(record);
+      if (hasLock && peers.lacksMajority()) {
+        continue; // its own request says why
+      }
+      needsMajority |= hasLock;
+      if (lease != null && hasLock && lease.isPlain()) {
+        withLocks.put(i, lease);
+      } else if (lease != null && lease.renewAtOnce()) {
         replies.set(i, LeaseReplies.DONE);
       } else if (record != null && (lease == null || lease.isStarting())) {
         announce(record);
         announced.put(i, record);
       }
     }
-    if (announced.isEmpty()) {
+    if (announced.isEmpty() && withLocks.isEmpty()) {
       reply.accept(new Renewed(replies));
       return;
     }
     long startNanos = agenda.now();
     rounds.confirm(
+        null,
+        needsMajority,
         outcome -> {
           boolean isConfirmed = outcome != LeaseRounds.Outcome.FAILED;
+          withLocks.forEach(
+              (i, lease) -> {
+                boolean counts = isConfirmed && !isTransferring(lease.writer.record.key);
+                replies.set(i, doneIf(counts && lease.renewConfirmed()));
+              });
           announced.forEach(
               (i, record) -> {
                 if (settle(record, startNanos, isConfirmed && !isTransferring(record.key))) {
@@ -160,10 +177,13 @@ final class LeaseStandIn {
   private void settleAhead(
       List<LeaseKey> keys, List<Renewed> answers, Consumer<? super Renewed> reply) {
     var replies = new ArrayList<RegistryReply>();
+    boolean isMajority = peers.isMajority(_ -> true);
     for (LeaseKey key : keys) {
       int index = replies.size();
       boolean isRenewed =
-          isSound(key) && answers.stream().allMatch(it -> it.replies().get(index) instanceof Done);
+          isSound(key)
+              && (isMajority || records.live(key).filter(peers::needsMajority).isEmpty())
+              && answers.stream().allMatch(it -> it.replies().get(index) instanceof Done);
       if (isRenewed) {
         keep(records.live(key).orElseThrow());
       }

@@ -10,6 +10,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Touch;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.names.claim.Claim;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -144,11 +145,16 @@ final class LeaseWriter {
 
   /** The round fails if the term is over by its end, or the node has paused. */
   void confirm(Consumer<LeaseRounds.Outcome> then) {
+    confirm(peers.needsMajority(record), then);
+  }
+
+  private void confirm(boolean needsMajority, Consumer<LeaseRounds.Outcome> then) {
     long version = record.history.version();
     int pausesBefore = pauses;
     unconfirmed++;
     rounds.confirm(
         record.key,
+        needsMajority,
         ofRound -> {
           var outcome = isOver || pauses != pausesBefore ? LeaseRounds.Outcome.FAILED : ofRound;
           unconfirmed--;
@@ -174,6 +180,19 @@ final class LeaseWriter {
   /** Rule CONFIRM: a holder learns only of what a round has spread, so an adopter finds it. */
   void replyWhenConfirmed(RegistryReply result, Consumer<RegistryReply> reply) {
     confirm(LeaseReplies.afterRound(result, LeaseReplies.NOT_HERE, reply));
+  }
+
+  /** The release of the last lock needs a majority too, which would otherwise keep the lock. */
+  void replyReleased(ProcessName name, Consumer<RegistryReply> reply) {
+    confirm(
+        Claim.isLock(name) && peers.locksNeedMajority(),
+        LeaseReplies.afterRound(LeaseReplies.DONE, LeaseReplies.NOT_HERE, reply));
+  }
+
+  /** Whether a node that may believe itself in the majority has missed the last round. */
+  boolean hasSilentPeer() {
+    return peers.majority.otherHolders().stream()
+        .anyMatch(it -> !peers.isLinked(it) || rounds.isBehind(it));
   }
 
   void replyGranted(long token, Consumer<RegistryReply> reply) {

@@ -115,6 +115,10 @@ public final class Reservations {
     var _ = isMerged ? merged.add(peer) : merged.remove(peer);
   }
 
+  public boolean isMerged(NodeId peer) {
+    return merged.contains(peer);
+  }
+
   /** Whether {@code peer} may know that this claim's lease has ended, moved or released it. */
   public boolean mayBeStale(Claim claim, NodeId peer) {
     return of(claim.name().value()).isPresent() && !merged.contains(peer);

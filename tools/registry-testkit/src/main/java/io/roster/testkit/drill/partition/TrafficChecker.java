@@ -13,8 +13,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /** Checks the reports of the traffic agents. Thread-safe. */
 final class TrafficChecker {
@@ -81,13 +84,16 @@ final class TrafficChecker {
 
   /**
    * The operations that succeeded fewer than {@code times} times in this phase. During a cut, only
-   * those within a side count.
+   * those within a side count, and locks only on the side with the majority.
    */
   synchronized List<String> notWorking(boolean isCut, int times) {
     var expected = new ArrayList<Activity>();
+    Optional<Integer> lockingSide = lockingSide(times);
     for (int node = 1; node <= split.nodes(); node++) {
       expected.add(new Activity(node, "registers", node));
-      expected.add(new Activity(node, "locks", node));
+      if (!isCut || lockingSide.equals(Optional.of(split.sideOf(node)))) {
+        expected.add(new Activity(node, "locks", node));
+      }
       for (int peer = 1; peer <= split.nodes(); peer++) {
         if (!isCut || split.sideOf(node) == split.sideOf(peer)) {
           expected.add(new Activity(node, "calls", peer));
@@ -99,6 +105,16 @@ final class TrafficChecker {
         .filter(activity -> succeeded.count(activity) < times)
         .map(Activity::toString)
         .toList();
+  }
+
+  /** One of two sides has most of the majority list. Of more sides, none may have that. */
+  private Optional<Integer> lockingSide(int times) {
+    ToIntFunction<Integer> locks = node -> succeeded.count(new Activity(node, "locks", node));
+    return IntStream.rangeClosed(1, split.nodes())
+        .boxed()
+        .max(Comparator.comparingInt(locks))
+        .filter(node -> split.sides().size() <= 2 || locks.applyAsInt(node) >= times)
+        .map(split::sideOf);
   }
 
   /** The inconsistencies in the nodes' latest states, after the traffic has stopped. */
@@ -135,11 +151,11 @@ final class TrafficChecker {
   /** The violations during the whole drill. */
   synchronized List<String> faults() {
     var all = new ArrayList<>(faults);
-    var lastOfSide = new HashMap<Integer, LockHold>();
     holds.sort(Comparator.comparingLong(LockHold::fromNanos));
-    for (LockHold next : holds) {
-      LockHold last = lastOfSide.put(split.sideOf(next.node), next);
-      if (last != null && (next.fromNanos < last.toNanos || next.token <= last.token)) {
+    for (int i = 1; i < holds.size(); i++) {
+      LockHold last = holds.get(i - 1);
+      LockHold next = holds.get(i);
+      if (next.fromNanos < last.toNanos || next.token <= last.token) {
         all.add(
             "expected one holder of the lock at a time and growing tokens, got: %s, %s"
                 .formatted(last, next));

@@ -82,7 +82,10 @@ final class CodeJudge implements RunLedger.Listener {
   }
 
   HandOvers beginFault(AppFault fault, boolean canGoOn, AppCensus before) {
-    handOvers = new HandOvers(fault, canGoOn, ImmutableList.copyOf(ledger.runs()), before);
+    // Without voters, the drill cannot tell which half has the majority, so it awaits no lock.
+    boolean isTie = !hasQuorum && 2 * fault.nodes().size() >= before.views().size();
+    List<HolderRun> runs = isTie ? List.of() : ImmutableList.copyOf(ledger.runs());
+    handOvers = new HandOvers(fault, canGoOn, runs, before);
     return handOvers;
   }
 

@@ -36,7 +36,9 @@ final class HttpHolder {
         if (answer.status() == 410) {
           break;
         }
-        renewedNanos = answer.status() == 200 ? sentNanos : renewedNanos;
+        boolean isInMinority = isRegistered && failure.contains("namesOnly");
+        node += isInMinority ? 1 : 0;
+        renewedNanos = answer.status() == 200 && !isInMinority ? sentNanos : renewedNanos;
       } else if (!isRegistered) {
         isRegistered = send("PUT", "names/" + name).status() == 200;
         if (isRegistered) {

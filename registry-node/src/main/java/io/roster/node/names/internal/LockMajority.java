@@ -1,0 +1,65 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import java.util.Set;
+
+/** What the locks of a cluster without voters need to know of its majority. Thread-safe. */
+public interface LockMajority {
+
+  /** For a protocol that runs without a majority list. */
+  LockMajority NONE =
+      new LockMajority() {
+        @Override
+        public Standing standing() {
+          return Standing.EXEMPT;
+        }
+
+        @Override
+        public Set<NodeName> list() {
+          return Set.of();
+        }
+
+        @Override
+        public Set<NodeId> otherHolders() {
+          return Set.of();
+        }
+
+        @Override
+        public String refusal() {
+          return "";
+        }
+      };
+
+  /** What this node may do with locks. */
+  enum Standing {
+    /** It needs no majority: every side may have locks, or voters decide. */
+    EXEMPT,
+    /** It expects a majority within seconds, as after its start. Requests wait for that. */
+    AWAITED,
+    HELD,
+    /** Requests fail at once. */
+    LOST;
+
+    public boolean lacksMajority() {
+      return this == AWAITED || this == LOST;
+    }
+  }
+
+  Standing standing();
+
+  /** The nodes that count. */
+  Set<NodeName> list();
+
+  default boolean isMajority(Set<NodeId> nodes) {
+    Set<NodeName> list = list();
+    return 2 * nodes.stream().map(NodeId::name).distinct().filter(list::contains).count()
+        > list.size();
+  }
+
+  /** The other nodes whose quorum lease may still run. Complete only while this node has one. */
+  Set<NodeId> otherHolders();
+
+  /** Why this node has no majority, and the remedy. */
+  String refusal();
+}

@@ -1,0 +1,199 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.LockMajority.Standing;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.testkit.raft.LoggedFailures;
+import io.roster.testkit.sim.FaultSchedule;
+import io.roster.testkit.sim.SeedRange;
+import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Processes and leases compete for locks in a cluster without voters, whose name store splits with
+ * the network. {@code -Dsim.seed=42} repeats one run.
+ */
+@ExtendWith(LoggedFailures.class)
+class LockScheduleTest {
+  private static final int LOCKS = 3;
+  private static final int HOLDERS = 3;
+  private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
+
+  private enum Fault {
+    SPLIT,
+    /** One node can send but not receive, or the reverse. */
+    ONE_WAY_SPLIT,
+    BROKEN_LINK,
+    SLOW_LINK,
+    PAUSE,
+    STALL_NAMES,
+    CRASH
+  }
+
+  static LongStream seeds() {
+    return SeedRange.seeds(20);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void a_lock_never_has_two_holders_and_is_granted_again_after_the_faults(long seed) {
+    FaultSchedule.random(
+            new SplittableRandom(seed),
+            List.of(Fault.values()),
+            Duration.ofSeconds(25),
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(18))
+        .check(
+            seed,
+            (simulation, schedule) -> {
+              var run = new Run(simulation);
+              schedule.run(simulation, run::inject);
+              run.finish();
+            });
+  }
+
+  private static final class Run {
+    private final Simulation simulation;
+    private final QuorumSim cluster;
+    private final LeaseChecker checker;
+    private final int size;
+
+    /** Leases are only in memory, so faults that lose most copies of one are left to processes. */
+    private final boolean hasLeases;
+
+    private final Map<ProcessName, Long> grantNanos = new HashMap<>();
+    private int faults;
+    private boolean isAlone;
+    private boolean isFinishing;
+
+    Run(Simulation simulation) {
+      this.simulation = simulation;
+      size = 3 + Math.floorMod(simulation.seed(), 3);
+      hasLeases = simulation.seed() % 4 != 0;
+      cluster = new QuorumSim(simulation, size, _ -> 0);
+      cluster.failOnLoggedExceptions();
+      cluster.nodes.forEach(it -> it.majority.start(Optional.empty()));
+      checker = new LeaseChecker(cluster);
+      cluster.onShown = (_, _) -> {};
+      cluster.onRegistered = this::registered;
+      awaitMajority();
+      simulation.runFor(Duration.ofSeconds(1));
+      cluster.every(100, this::operate);
+    }
+
+    private void awaitMajority() {
+      simulation.runUntil(
+          "with a majority on all nodes",
+          RECOVERY_MAX,
+          () -> cluster.nodes.stream().allMatch(it -> it.majority.standing() == Standing.HELD));
+    }
+
+    private void operate() {
+      String lock = Claim.LOCK_PREFIX + cluster.random.nextInt(LOCKS);
+      List<SimHolder> alive = checker.alive();
+      if (isFinishing || !hasLeases || cluster.random.nextInt(3) == 0) {
+        cluster.any(cluster.nodes).register(new ProcessName(lock), new NamesInput.Mode.Unique());
+      } else if (alive.size() < HOLDERS) {
+        // Some programs reach only one node, and are cut off with it.
+        List<Integer> entries =
+            cluster.random.nextBoolean() ? checker.entries : List.of(cluster.any(checker.entries));
+        checker.holders.add(
+            new SimHolder(cluster, checker, "lease" + checker.holders.size(), entries));
+      } else if (cluster.random.nextInt(12) == 0) {
+        cluster.any(alive).release(lock);
+      } else {
+        alive.stream()
+            .skip(cluster.random.nextInt(alive.size()))
+            .limit(1)
+            .filter(it -> !it.names.containsKey(lock))
+            .forEach(it -> it.acquire(lock, cluster.random.nextInt(2) * 2_000L));
+      }
+    }
+
+    /** {@link Owners} has compared the process with the other processes. */
+    private void registered(Owners.Candidate holder) {
+      assertThat(checker.alive())
+          .as("the leases when %s got %s", holder, holder.name)
+          .noneMatch(it -> it.names.containsKey(holder.name.value()) && !holder.node.isPaused());
+      grantNanos.put(holder.name, simulation.nowNanos());
+      int millis =
+          cluster.random.nextInt(!isFinishing && cluster.random.nextBoolean() ? 12_000 : 300);
+      cluster.after(millis, () -> holder.node.kill(holder.pid));
+    }
+
+    Runnable inject(FaultSchedule.Fault<Fault> fault) {
+      boolean needsCalm = hasLeases && fault.kind() == Fault.CRASH;
+      if (isAlone || (needsCalm && faults > 0)) {
+        return () -> {};
+      }
+      faults++;
+      isAlone = needsCalm;
+      Runnable repair = start(fault);
+      return () -> {
+        repair.run();
+        cluster.after(
+            1_000,
+            () -> {
+              faults--;
+              isAlone = false;
+            });
+      };
+    }
+
+    private Runnable start(FaultSchedule.Fault<Fault> fault) {
+      int one = fault.which() % size;
+      int other = (one + 1 + fault.other() % (size - 1)) % size;
+      return switch (fault.kind()) {
+        case SPLIT ->
+            cluster.split(
+                IntStream.range(0, size)
+                    .mapToObj(it -> it == one || (it == other && fault.other() % 2 == 0) ? 1 : 0)
+                    .toList());
+        case ONE_WAY_SPLIT -> {
+          var repairs = new ArrayList<Runnable>();
+          for (int it = (one + 1) % size; it != one; it = (it + 1) % size) {
+            repairs.add(fault.other() % 2 == 0 ? cluster.cut(one, it) : cluster.cut(it, one));
+          }
+          yield () -> repairs.forEach(Runnable::run);
+        }
+        case BROKEN_LINK -> cluster.cut(one, other);
+        case SLOW_LINK -> cluster.delay(one, other, fault.other() % 3_000);
+        case PAUSE -> cluster.freeze(one);
+        case STALL_NAMES -> cluster.nodes.get(one).stallNames();
+        case CRASH -> {
+          cluster.crash(one);
+          yield () -> {
+            var memory = cluster.nodes.get(one).majority.disk;
+            cluster.restart(one);
+            cluster.nodes.get(one).majority.start(memory);
+          };
+        }
+      };
+    }
+
+    void finish() {
+      awaitMajority();
+      isFinishing = true;
+      checker.holders.forEach(SimHolder::stop);
+      long startNanos = simulation.nowNanos();
+      simulation.runUntil(
+          "granting each lock again",
+          RECOVERY_MAX,
+          () -> grantNanos.values().stream().filter(it -> it > startNanos).count() == LOCKS);
+    }
+  }
+}
