@@ -3,7 +3,7 @@
 #   docker compose -f deploy/compose.yaml up --build --wait
 #   docker compose -f deploy/compose.yaml run --rm page
 #
-# The first start creates the secret, the admin token, the database password and certificates in volumes.
+# The first start creates the secret, the admin and metrics tokens, the database password and certificates in volumes.
 # `down` keeps them and the carts. `down -v` deletes everything.
 # After a change, `up` would replace all voters at once. Use the script registry/update-voters.
 
@@ -31,6 +31,7 @@ x-node: &node
     ROSTER_CLUSTER_SECRET_FILE: /etc/roster/secret
     ROSTER_ADMIN_BIND: 0.0.0.0
     ROSTER_ADMIN_TOKEN_FILE: /etc/roster/token
+    ROSTER_ADMIN_METRICS_TOKEN_FILE: /etc/roster/metrics-token
     # A browser does not trust the cluster's authority. The admin ports are published on loopback only.
     ROSTER_ADMIN_ALLOW_HTTP: "true"
     ROSTER_MODULES: /modules/shop.jar
@@ -62,7 +63,7 @@ services:
         set -e
         umask 077
         cd /etc/roster
-        for f in secret token /etc/roster-store/password; do [ -s $$f ] || head -c 32 /dev/urandom | base64 | tr -d +/= >$$f; done
+        for f in secret token metrics-token /etc/roster-store/password; do [ -s $$f ] || head -c 32 /dev/urandom | base64 | tr -d +/= >$$f; done
         # The authority's key is deleted: nodes must not have it.
         [ -s certs/client/ca.crt ] || { rm -rf certs; roster certs a b c --client client; rm -rf certs/authority; }
         cp -r token certs/client /etc/roster-client/

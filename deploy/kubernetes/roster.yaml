@@ -96,6 +96,10 @@ spec:
             - {name: ROSTER_QUORUM_VOTERS, value: "roster-0,roster-1,roster-2"}
             - {name: ROSTER_CLUSTER_SECRET_FILE, value: /etc/roster/secrets/secret}
             - {name: ROSTER_ADMIN_TOKEN_FILE, value: /etc/roster/secrets/token}
+            # In a secret of its own, which Prometheus can mount without getting those above.
+            - name: ROSTER_ADMIN_METRICS_TOKEN
+              valueFrom:
+                secretKeyRef: {name: roster-metrics, key: metrics-token, optional: true}
             - {name: ROSTER_CLUSTER_CERTS, value: /etc/roster/tls}
             - {name: ROSTER_DATA_DIR, value: /var/lib/roster}
             # Set these two to your database and its user.

@@ -11,7 +11,8 @@ scrape_configs:
   - job_name: roster
     scheme: https
     authorization:
-      credentials_file: /etc/prometheus/roster/token
+      # The nodes' metrics token, which allows nothing else. Do not use the admin token.
+      credentials_file: /etc/prometheus/roster/metrics-token
     tls_config:
       # The certificates of cert-manager.yaml and of `roster certs roster` have this name. If each node
       # has its own name in its certificate, replace both lines with "insecure_skip_verify: true".

@@ -23,6 +23,7 @@ x-node: &node
     ROSTER_HTTP_TOKENS_FILE: /etc/roster/http-tokens.jsonl
     ROSTER_ADMIN_BIND: 0.0.0.0
     ROSTER_ADMIN_TOKEN_FILE: /etc/roster/token
+    ROSTER_ADMIN_METRICS_TOKEN_FILE: /etc/roster/metrics-token
     # A browser does not trust the cluster's authority. The admin ports are published on loopback only.
     ROSTER_ADMIN_ALLOW_HTTP: "true"
   depends_on:
@@ -50,7 +51,7 @@ services:
         umask 077
         cd /etc/roster
         client=/etc/roster-client
-        for f in secret token; do [ -s $$f ] || head -c 32 /dev/urandom | base64 | tr -d +/= >$$f; done
+        for f in secret token metrics-token; do [ -s $$f ] || head -c 32 /dev/urandom | base64 | tr -d +/= >$$f; done
         [ -s $$client/http-token ] || roster token app --verbs find,watch,register,lock --prefix '*' >$$client/http-token
         if [ -z "$$(find $$client -name tls.key -mtime -30)" ]; then
           # The authority's key stays in a volume that no node mounts.

@@ -75,6 +75,7 @@ class ComposeIT {
     var files = new NodeEnvironment(root);
     files.writeSecret("/etc/roster/secret");
     files.writeSecret("/etc/roster/token");
+    files.writeSecret("/etc/roster/metrics-token");
     files.writeSecret("/etc/roster-store/password");
     files.writeCertificates("/etc/roster/certs/" + name);
     files.writeSecret(node.get("volumes").findValue("target").asText());

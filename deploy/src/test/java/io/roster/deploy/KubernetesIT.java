@@ -110,6 +110,7 @@ class KubernetesIT {
     assertThat(options.bind().isAnyLocalAddress()).isTrue();
     assertThat(options.admin().getAddress().isAnyLocalAddress()).isTrue();
     assertThat(options.adminToken()).isNotEmpty();
+    assertThat(options.metricsToken()).isNotEmpty();
     assertThat(options.dataDirectory().orElseThrow()).isDirectory();
     assertThat(container.getPorts())
         .map(ContainerPort::getContainerPort)
@@ -265,7 +266,9 @@ class KubernetesIT {
           variable.getName(),
           source == null
               ? variable.getValue()
-              : POD_FIELDS.getOrDefault(source.getFieldRef().getFieldPath(), ""));
+              : source.getSecretKeyRef() != null
+                  ? "the value of " + source.getSecretKeyRef().getKey()
+                  : POD_FIELDS.getOrDefault(source.getFieldRef().getFieldPath(), ""));
     }
     return variables;
   }
