@@ -134,7 +134,8 @@ class RollingRestartIT {
 
     assertThat(wrong).isEmpty();
     assertThatThrownBy(() -> connect("old client")).hasMessageContaining("proof of another");
-    assertThatThrownBy(() -> launch(NodeOptions.loopback("x").withSecurity(old)))
+    assertThatThrownBy(
+            () -> launch(NodeOptions.loopback("x").withStore("memory").withSecurity(old)))
         .hasMessageContaining("a refusal");
   }
 

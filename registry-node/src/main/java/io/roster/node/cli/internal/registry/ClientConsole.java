@@ -103,14 +103,15 @@ final class ClientConsole {
       return option("--certs", () -> RosterClient.builder(name, folder.get()));
     }
     String flag = "--client-secret-file";
+    String variable = "ROSTER_CLUSTER_CLIENT_SECRET";
     String secret =
         path(secretFile, "ROSTER_CLUSTER_CLIENT_SECRET_FILE")
             .map(file -> option(flag, () -> Secrets.in(flag, file)))
             .orElseGet(
                 () ->
-                    Secrets.of(
-                        "client-secret",
-                        System.getenv().getOrDefault("ROSTER_CLUSTER_CLIENT_SECRET", "")));
+                    option(
+                        variable,
+                        () -> Secrets.of(variable, System.getenv().getOrDefault(variable, ""))));
     return secret.isEmpty()
         ? option(flag, () -> RosterClient.builder(name))
         : RosterClient.builder(LinkOptions.of(name, Cookie.of(secret)));
