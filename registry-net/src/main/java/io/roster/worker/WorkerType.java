@@ -233,7 +233,8 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   /**
    * Sets the function that merges two states after a network split. Its first argument is the state
-   * of the surviving process. By default, the other state is kept for an operator.
+   * of the surviving process. With the memory store and no voters, the workers then run on every
+   * side of a split. By default, they run only on the side with the majority.
    */
   public WorkerType<S, M, A> withMerge(BinaryOperator<S> function) {
     return with(next -> next.merge = Optional.of(function));

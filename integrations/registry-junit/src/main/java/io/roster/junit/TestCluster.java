@@ -439,8 +439,9 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Separates these nodes from all others until {@link #heal}. With a database, only the larger
-   * side runs workers, and with a quorum only the majority. Otherwise both continue, and each has
-   * the states of all workers. Call it again to split a side further.
+   * side runs workers, and in memory only the majority. Without voters, types with {@code
+   * withMerge} continue on both sides, and each has the states of all workers. Call it again to
+   * split a side further.
    */
   public synchronized void split(String... names) {
     List<TestNode> separated = Stream.of(names).map(this::find).distinct().toList();
@@ -583,6 +584,9 @@ public final class TestCluster implements AutoCloseable {
     if (standing(node) != Standing.WORKING) {
       return Optional.of("node %s to join the working side".formatted(node.name()))
           .filter(_ -> standing(node) == Standing.JOINING);
+    }
+    if (fleet.admin().awaitsMajority()) {
+      return Optional.of("node %s to join the side with the majority".formatted(node.name()));
     }
     if (fleet.stats().movesRunning() > 0) {
       return Optional.of("no moves on node %s, got: %s".formatted(node.name(), fleet.moves()));

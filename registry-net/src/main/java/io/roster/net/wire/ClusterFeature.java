@@ -18,6 +18,9 @@ package io.roster.net.wire;
  * the log asks stay, because stored entries must keep their effects.
  */
 public enum ClusterFeature {
+  /** The memory store numbers its eras, and runs exclusive types only on a majority. */
+  STORE_ERAS(10),
+
   /** A failure has a code for its cause, so that no receiver has to match its text. */
   FAILURE_CODES(10),
 

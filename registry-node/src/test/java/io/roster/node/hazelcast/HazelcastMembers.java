@@ -18,6 +18,7 @@ import com.hazelcast.spi.impl.operationservice.impl.OperationServiceImpl;
 import io.roster.node.hazelcast.internal.MemberAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,13 @@ public final class HazelcastMembers {
 
   /** Backups of the entry's partition are not written until {@code released}. */
   public static void blockBackups(String key, CountDownLatch released) {
-    for (var instance : all()) {
+    blockBackups(all(), key, released);
+  }
+
+  /** Like the other, but only on these members. */
+  public static void blockBackups(
+      Collection<HazelcastInstance> members, String key, CountDownLatch released) {
+    for (var instance : members) {
       var partition = instance.getPartitionService().getPartition(key);
       // A member has no owners until the master's table of partitions has reached it.
       var owner =
@@ -69,6 +76,22 @@ public final class HazelcastMembers {
                 });
       }
     }
+  }
+
+  /** The master starts no migration until it stops. It still promotes backups. */
+  public static void holdMigrations(String master) {
+    var interceptor =
+        new MigrationInterceptor() {
+          @Override
+          public void onMigrationStart(MigrationParticipant by, MigrationInfo migration) {
+            try {
+              new CountDownLatch(1).await();
+            } catch (InterruptedException _) {
+              Thread.currentThread().interrupt();
+            }
+          }
+        };
+    partitions(memberOf(master)).setMigrationInterceptor(interceptor);
   }
 
   /** Makes the next migration fail at its source. Completes when the master starts it again. */

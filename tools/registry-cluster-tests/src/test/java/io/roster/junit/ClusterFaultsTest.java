@@ -183,8 +183,13 @@ class ClusterFaultsTest {
   }
 
   @Test
-  void without_a_merge_function_the_other_state_is_kept() throws Exception {
-    var type = WorkerType.perId("plain", Basket.class, _ -> new Basket());
+  void if_the_merge_function_throws_the_other_state_is_kept() throws Exception {
+    var type =
+        WorkerType.perId("plain", Basket.class, _ -> new Basket())
+            .withMerge(
+                (_, _) -> {
+                  throw new IllegalStateException("a failure for the test");
+                });
     try (var log = new NodeLog();
         var cluster = TestCluster.start(2, type)) {
       add(cluster.worker(type, "ada"), "before");

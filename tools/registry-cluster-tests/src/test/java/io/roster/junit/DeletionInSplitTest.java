@@ -20,9 +20,13 @@ class DeletionInSplitTest {
     cluster.nodes().forEach(node -> words.write(node.worker(type, "1"), node.id().toString()));
   }
 
+  private static List<String> fail(List<String> ours, List<String> theirs) {
+    throw new IllegalStateException("cannot merge " + ours + " and " + theirs);
+  }
+
   @Test
   void a_deletion_that_leaves_remains_discards_the_kept_state() {
-    try (var cluster = TestCluster.start(2, type)) {
+    try (var cluster = TestCluster.start(2, type.withMerge(DeletionInSplitTest::fail))) {
       writeOnBothSides(cluster);
       cluster.heal();
       assertThat(cluster.node().keptStates().list()).hasSize(1);

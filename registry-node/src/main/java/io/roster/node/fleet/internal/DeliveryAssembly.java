@@ -132,7 +132,7 @@ final class DeliveryAssembly {
         new Declarations(
             base.node.declared(),
             base.router,
-            base.side,
+            base.node::cutOff,
             base.loop,
             base.lanes,
             base.names,

@@ -2,6 +2,8 @@ package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.Inline;
@@ -13,10 +15,11 @@ import io.roster.node.fleet.internal.host.cluster.ShardDrain;
 import io.roster.node.fleet.internal.host.cluster.StandingWatch;
 import io.roster.node.fleet.internal.host.cluster.StorePeers;
 import io.roster.node.fleet.internal.host.cluster.TrafficReceiver;
-import io.roster.node.fleet.internal.side.QuorumSide;
+import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.NameEvent;
+import io.roster.node.quorum.internal.Majority;
 
 /** Creates the parts that take the events of the cluster, and subscribes them. */
 final class EventAssembly {
@@ -88,10 +91,12 @@ final class EventAssembly {
     ports.transport().onLinks(Transport.LinkListener.of(_ -> {}, base.guestLane::onLinkDown));
     ports.publications().listen(delivery.topics::onPublished);
     base.store.start();
-    if (base.side instanceof QuorumSide) {
-      var _ = ports.quorum().onChange(() -> loop.execute(() -> {}));
+    if (base.memory.isPresent()) {
+      var _ = Majority.of(base.system).onChange(() -> loop.execute(() -> {}));
     }
     ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
+    base.memory.ifPresent(
+        store -> ports.membership().subscribe(it -> onMember(store, it.member())));
     var sick = SickNodes.of(base.system);
     sick.onChange(() -> loop.execute(() -> base.node.onAside(sick.aside())));
     ports.beforeMonitors().subscribe(members::beforeMonitors);
@@ -100,8 +105,14 @@ final class EventAssembly {
         () -> {
           members.onMember(ports.membership().self());
           base.node.onAside(sick.aside());
-          base.node.setTypes(base.types.runnable());
+          base.announceTypes();
         });
+  }
+
+  private static void onMember(MemoryStore store, Member member) {
+    if (member.state() == MemberState.LEFT) {
+      store.census.eras.onLeft(member.id());
+    }
   }
 
   /** Runs on the thread of the names. */

@@ -49,6 +49,12 @@ public record FleetAdmin(
     return side.standing();
   }
 
+  /** Whether this node is about to run or call the types that need a majority, but cannot yet. */
+  public boolean awaitsMajority() {
+    return exports.placement().hasExclusiveTypes()
+        && side.scope(true).standing() == Standing.JOINING;
+  }
+
   /** The jobs of this node, for each job type that it has registered. */
   public List<JobCounts> jobCounts() {
     return jobs.counts();

@@ -162,7 +162,7 @@ final class FleetAssembly {
 
   void onRegistered(WorkerType<?, ?, ?> type) {
     delivery.topics.onRegistered(type);
-    base.loop.execute(() -> base.node.setTypes(base.types.runnable()));
+    base.loop.execute(base::announceTypes);
   }
 
   void onOwnTraffic(ShardTraffic notice) {

@@ -34,7 +34,7 @@ record FleetShutdown(
     String reason = FailurePhrases.closed(base.self.name());
     base.lanes.close();
     base.part.close();
-    base.router.refuseWhile(() -> Optional.of(reason));
+    base.router.refuseWhile(_ -> Optional.of(reason));
     var _ = base.router.tick(_ -> reason);
     calls.close(reason);
     var leaving = new ExitReason.NodeLeaving(base.self.name());

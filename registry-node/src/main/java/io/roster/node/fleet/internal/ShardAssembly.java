@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
@@ -43,18 +44,21 @@ import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
+import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.side.DatabaseSide;
+import io.roster.node.fleet.internal.side.MajoritySide;
 import io.roster.node.fleet.internal.side.MemorySide;
-import io.roster.node.fleet.internal.side.QuorumSide;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.health.internal.SickNodes;
+import io.roster.node.quorum.internal.Majority;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -166,9 +170,17 @@ final class ShardAssembly {
     }
     Supplier<NodeTable.Side> ofStore =
         () -> memory.orElseThrow().onceFound(partitions.sideWithGuests());
-    return tenure.isEnabled()
-        ? new QuorumSide(host, ofStore, new TenureVoters(tenure, partitions::holders))
-        : new MemorySide(host, ofStore);
+    var voters = new TenureVoters(Majority.of(system), tenure.isEnabled());
+    var majority = new MajoritySide(host, voters, partitions::holders);
+    memory.orElseThrow().census.eras.follow(majority, placement::isExclusive);
+    return new MemorySide(host, ofStore, majority);
+  }
+
+  /** Runs on the part. */
+  void announceTypes() {
+    Set<String> runnable = types.runnable();
+    node.setTypes(
+        new ShardMessage.Types(runnable, Set.copyOf(Sets.filter(runnable, types::isExclusive))));
   }
 
   private StoreHost newStoreHost() {

@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.host.ShardLoop;
@@ -89,6 +90,17 @@ record ShardHost(ShardAssembly base, Supplier<DeliveryAssembly> delivery)
   public Type type(String alias) {
     WorkerType<?, ?, ?> type = requireNonNull(base.types.get(alias));
     return new Type(type.isPerId(), type.durability().holdsAnswers(), type.isMovable());
+  }
+
+  @Override
+  public boolean hasEras(NodeId node) {
+    return node.equals(base.self)
+        || base.ports
+            .membership()
+            .member(node.name())
+            .filter(it -> it.id().equals(node))
+            .filter(it -> ClusterFeature.STORE_ERAS.isIn(it.metadata().protocols().newest()))
+            .isPresent();
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -100,13 +101,21 @@ record WorkerStarts(ShardAssembly base, DeliveryAssembly delivery, StoredWorkers
 
   boolean stop(ProcessName name) {
     base.limits.requireWritable("stop worker " + name);
+    Optional<String> cutOff = base.node.cutOff(shardOf(name));
+    if (cutOff.isPresent()) {
+      throw new IllegalStateException("cannot stop worker " + name + ": " + cutOff.get());
+    }
     boolean wasDesired = stored.isDesired(name);
     delete(name, ShardEnvelope.Kind.STOP);
     return wasDesired;
   }
 
+  private ShardId shardOf(ProcessName name) {
+    return delivery.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
+  }
+
   void delete(ProcessName name, ShardEnvelope.Kind kind) {
-    ShardId shard = delivery.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
+    ShardId shard = shardOf(name);
     if (shard.isDeclared()) {
       base.system.onEffect();
       delivery.starts.submit(new FleetRequest.Stop(name));

@@ -111,6 +111,10 @@ final class LostStateIT {
     assertThat(add(a, name, 7)).isEqualTo(new CallResult.Replied<>(1));
 
     cluster.lose(home, ShardId.declared(name));
+    // Real copies go with their nodes, so the next write follows a survey.
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> home.fleet.admin().memoryStatus().orElseThrow().lostPercent() > 0);
     assertThat(add(a, name, 8)).isEqualTo(new CallResult.Replied<>(2));
     cluster.kill(home);
 

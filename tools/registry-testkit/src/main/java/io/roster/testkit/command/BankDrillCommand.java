@@ -2,6 +2,7 @@ package io.roster.testkit.command;
 
 import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.drill.workers.BankDrill;
+import io.roster.testkit.drill.workers.StoreChoice;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Mixin;
       "Exit code 0 only if every call, reliable send and tick of a durable timer was applied"
           + " exactly once, no refused call was applied, and the cluster recovered from every"
           + " fault. Reply times do not count. A call that may have run may be applied once or not at all.",
-      "split, link and drain-kill need a SQL store in this drill. split, link and store-cut need"
+      "split, link and store-cut need"
           + " Linux network namespaces: root, or a user who may create namespaces."
     })
 public final class BankDrillCommand implements RosterCommand {
@@ -25,8 +26,7 @@ public final class BankDrillCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    var options = arguments.options(BankDrill::possibleFaults);
-    BankDrill.requirePossible(options);
+    var options = arguments.options(StoreChoice::possibleFaults);
     if (options.needsNetwork() || ipv6.isOn()) {
       runner.requireNamespaces();
     }

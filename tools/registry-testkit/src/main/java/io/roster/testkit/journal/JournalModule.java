@@ -23,7 +23,7 @@ public final class JournalModule implements NodeModule {
 
   private static final String MERGED = "drill.merged-journal";
 
-  private static final String KEPT = "drill.journal";
+  private static final String EXCLUSIVE = "drill.journal";
 
   /** The type of the journals with an id that clients keep running. */
   private static final String BUSY = "drill.busy-journal";
@@ -50,7 +50,7 @@ public final class JournalModule implements NodeModule {
     }
     context
         .message(MESSAGES, Journal.Message.class)
-        .worker(type(KEPT))
+        .worker(type(EXCLUSIVE))
         .worker(type(MERGED).withMerge(Journal.State::merge))
         .worker(Filler.TYPE)
         .worker(typeWithIds(BUSY))
@@ -95,9 +95,14 @@ public final class JournalModule implements NodeModule {
     return name.startsWith(IDLE);
   }
 
-  /** Half of the journals merge their states after a split. The others keep a conflict. */
+  /** Whether the journal has no merge, and so runs in memory only on the side with the majority. */
+  public static boolean isExclusive(String name) {
+    return !hasId(name) && typeOf(name).equals(EXCLUSIVE);
+  }
+
+  /** Half of the declared journals merge their states after a split. */
   static String typeOf(String name) {
-    return name.hashCode() % 2 == 0 ? MERGED : KEPT;
+    return name.hashCode() % 2 == 0 ? MERGED : EXCLUSIVE;
   }
 
   private WorkerType<Journal.State, Journal.Message, String> type(String alias) {

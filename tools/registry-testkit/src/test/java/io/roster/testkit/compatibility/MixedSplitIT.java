@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A split of the memory store in the middle of an upgrade. The two sides are paused in turn, as on
- * an overloaded machine, so each takes the other for dead. With voters, only one side would write.
+ * an overloaded machine, so each takes the other for dead. Release 7 writes on any side, and the
+ * current nodes are the majority of their own list.
  */
 @Tag("compatibility")
 @Tag("slow")
@@ -39,8 +40,8 @@ class MixedSplitIT {
       throws Exception {
     try (var lab = new Lab("split")) {
       var old = Build.lastRelease();
-      var a = start(lab, old, "a");
-      var b = start(lab, Build.current(), "b");
+      var a = start(lab, isLoneNodeOld ? Build.current() : old, "a");
+      var b = start(lab, isLoneNodeOld ? Build.current() : old, "b");
       var lone = start(lab, isLoneNodeOld ? old : Build.current(), "c");
       awaitSideOf(3, a, b, lone);
       write(a, 1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.testkit.shards.ShardsSim.Kind;
 import io.roster.testkit.shards.ShardsSim.Plan;
 import io.roster.testkit.sim.FaultSchedule;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -22,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Simulates the memory store with a quorum; {@code -Dsim.seed=42} repeats a run. */
+/**
+ * Simulates the memory store with workers that need a majority; {@code -Dsim.seed=42} repeats a
+ * run.
+ */
 @Tag("slow")
 class QuorumWorkersScheduleTest {
 
@@ -35,6 +40,16 @@ class QuorumWorkersScheduleTest {
       Stream.of(Kind.SPLIT, Kind.JOIN, Kind.DRAIN, Kind.PAUSE, Kind.RESET_LINK, Kind.KILL_PROCESS)
           .flatMap(kind -> Stream.of(kind, Kind.SPLIT))
           .toList();
+
+  private static final List<Kind> WITH_LOSSES =
+      Stream.concat(
+              KINDS.stream(),
+              Stream.of(Kind.KILL, Kind.KILL, Kind.ISOLATE, Kind.ISOLATE, Kind.LOSE))
+          .toList();
+
+  /** The workers that nobody stops. */
+  private static final List<ProcessName> LASTING =
+      ShardsSim.WORKERS.subList(0, ShardsSim.WORKERS.size() - 1);
 
   static LongStream seeds() {
     return SeedRange.seeds(30);
@@ -68,10 +83,67 @@ class QuorumWorkersScheduleTest {
             });
   }
 
+  /** Even seeds have voters, and odd ones a majority list. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void a_worker_without_a_merge_has_one_history_through_restarts_and_lost_copies(long seed) {
+    var random = new SplittableRandom(seed);
+    boolean hasVoters = seed % 2 == 0;
+    var plan = new Plan(random.nextInt(hasVoters ? 3 : 2, 6), true, true, hasVoters, true);
+    FaultSchedule.random(random, WITH_LOSSES, PERIOD, Duration.ofMillis(1_400), LENGTH_MAX)
+        .check(
+            seed,
+            (simulation, schedule) -> {
+              var world = new ShardsSim(simulation, plan);
+              var kills = new AtomicInteger();
+              watchOwners(world);
+              world.startCalling();
+              schedule.run(simulation, fault -> inject(world, fault, kills));
+              world.stopCalling();
+              simulation.runFor(Duration.ofSeconds(6));
+
+              boolean isInDoubt =
+                  world.nodes().stream().allMatch(it -> it.scope().cutOff().isPresent());
+              if (isInDoubt) {
+                assertThat(kills).as("the failures before a doubt").hasValueGreaterThan(1);
+                LASTING.forEach(worker -> checkReplies(world, worker));
+                world.nodes().getFirst().query(_ -> acceptLoss(world.nodes().getFirst()));
+                simulation.runFor(Duration.ofSeconds(3));
+              }
+              world.awaitCalm();
+              var _ = world.readAll(world.nodes());
+              for (SimEnvelope read : world.readAll(world.nodes())) {
+                assertThat(read.isAnswered || world.lost(read.worker())).as("%s", read).isTrue();
+                if (!isInDoubt && LASTING.contains(read.worker())) {
+                  checkReplies(world, read.worker());
+                  if (read.isAnswered) {
+                    checkHistory(world, read);
+                  }
+                }
+              }
+              if (!isInDoubt && !schedule.has(Kind.LOSE)) {
+                assertThat(world.nodes().getFirst().<List<?>>query(it -> it.kept(9))).isEmpty();
+              }
+            });
+  }
+
+  private static Object acceptLoss(SimShardNode node) throws StoreException {
+    return node.memory().store.census.survey(node.nowMicros(), true);
+  }
+
+  /** An isolated node still hears the others. */
+  private static Runnable inject(
+      ShardsSim world, FaultSchedule.Fault<Kind> fault, AtomicInteger kills) {
+    kills.addAndGet(fault.kind() == Kind.KILL ? 1 : 0);
+    return fault.kind() == Kind.ISOLATE
+        ? world.splitOneWay(List.of(fault.target(world.nodes())))
+        : world.inject(fault);
+  }
+
   /** A node without a lease that has shards is paused, or about to notice. */
   private static void watchOwners(ShardsSim world) {
     List<SimShardNode> running =
-        world.nodes().stream().filter(it -> !it.isPaused() && it.side().mayRun()).toList();
+        world.nodes().stream().filter(it -> !it.isPaused() && it.scope().mayRun()).toList();
     for (SimShardNode one : running) {
       for (SimShardNode other : running) {
         if (one.side < other.side && !one.memory().isSharedWith(other)) {
@@ -93,13 +165,23 @@ class QuorumWorkersScheduleTest {
 
   /** Of any two replies, one has all entries of the other. The last one has all. */
   private static void checkHistory(ShardsSim world, SimEnvelope last) {
-    ProcessName worker = last.worker();
+    checkReplies(world, last.worker(), entries(last));
+  }
+
+  private static void checkReplies(ShardsSim world, ProcessName worker) {
+    world.sent.stream()
+        .filter(it -> it.worker().equals(worker))
+        .max(Comparator.comparingInt(it -> it.reply.length()))
+        .ifPresent(longest -> checkHistory(world, longest));
+  }
+
+  private static void checkReplies(ShardsSim world, ProcessName worker, Set<Integer> last) {
     Stream<Set<Integer>> replies =
         world.sent.stream()
             .filter(it -> it.worker().equals(worker) && it.kind() == ShardEnvelope.Kind.MESSAGE)
             .map(QuorumWorkersScheduleTest::entries)
             .sorted(Comparator.<Set<Integer>>comparingInt(Set::size).reversed());
-    Set<Integer> later = entries(last);
+    Set<Integer> later = last;
     for (Set<Integer> earlier : replies.toList()) {
       assertThat(earlier.stream().filter(Predicate.not(later::contains)))
           .as("entries that a later reply of %s lacks", worker)

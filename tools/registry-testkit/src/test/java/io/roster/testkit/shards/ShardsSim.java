@@ -72,7 +72,13 @@ final class ShardsSim {
     LOST_TIMER
   }
 
-  record Plan(int nodes, boolean holdsAnswers, boolean isInMemory, boolean hasQuorum) {
+  /** If {@code isExclusive}, the workers' types have no merge. */
+  record Plan(
+      int nodes, boolean holdsAnswers, boolean isInMemory, boolean hasQuorum, boolean isExclusive) {
+    Plan(int nodes, boolean holdsAnswers, boolean isInMemory, boolean hasQuorum) {
+      this(nodes, holdsAnswers, isInMemory, hasQuorum, false);
+    }
+
     Plan(int nodes, boolean holdsAnswers, boolean isInMemory) {
       this(nodes, holdsAnswers, isInMemory, false);
     }
@@ -116,6 +122,10 @@ final class ShardsSim {
   private final List<SimShardNode> nodes = new ArrayList<>();
   private final Map<Set<NodeId>, SimShardNode.Wire> wires = new HashMap<>();
   private final Set<Integer> lostPartitions = new HashSet<>();
+
+  /** The nodes whose gossip still hears the other side of a split. */
+  private final List<SimShardNode> hearing = new ArrayList<>();
+
   private long incarnations;
   private int names;
   private int sides;
@@ -170,6 +180,11 @@ final class ShardsSim {
     return List.copyOf(nodes);
   }
 
+  /** Also those of killed nodes. */
+  Set<NodeId> incarnations() {
+    return all.keySet();
+  }
+
   SimShardNode node(NodeId id) {
     return requireNonNull(all.get(id));
   }
@@ -222,7 +237,7 @@ final class ShardsSim {
       Placement.Node seen = peer.describe();
       observer.execute(() -> observer.onUp(seen));
       link(observer, peer);
-    } else if (!observer.isPaused()) {
+    } else if (!observer.isPaused() && !(peer.isAlive && hearing.contains(observer))) {
       observer.execute(() -> observer.onDown(peer.id));
     }
   }
@@ -307,6 +322,9 @@ final class ShardsSim {
         ShardId shard = shardOf(fault.otherTarget(WORKERS));
         lostPartitions.add(Keys.partition(shard));
         node.memory().lose(shard);
+        if (plan.isExclusive) { // real copies go with their nodes, which begins an era
+          nodes.stream().filter(node.memory()::isSharedWith).forEach(it -> it.memory().survey());
+        }
         yield () -> {};
       }
     };
@@ -370,6 +388,16 @@ final class ShardsSim {
     return () -> {
       nodes.forEach(node -> node.side = node.side == side ? 0 : node.side);
       regroup();
+    };
+  }
+
+  /** The group still hears the others, which hear nothing of it. */
+  Runnable splitOneWay(List<SimShardNode> group) {
+    hearing.addAll(group);
+    Runnable heal = split(group);
+    return () -> {
+      group.forEach(hearing::remove);
+      heal.run();
     };
   }
 
@@ -500,7 +528,7 @@ final class ShardsSim {
     return headers.size() == plan.shards() + 1
         && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
-            .allMatch(node -> node.side().nodes().equals(ids) && node.node.moves().isEmpty())
+            .allMatch(node -> node.scope().nodes().equals(ids) && node.node.moves().isEmpty())
         && headers.stream()
             .allMatch(ownership -> side.stream().allMatch(node -> knows(node, ownership)))
         && side.stream().mapToInt(node -> node.shards.all().size()).sum() == headers.size()
@@ -510,7 +538,7 @@ final class ShardsSim {
   }
 
   private boolean knows(SimShardNode node, Ownership ownership) {
-    return node.side().standing() == Standing.WORKING
+    return node.scope().standing() == Standing.WORKING
         && ownership.owner().isPresent()
         && node.placement.place(ownership.type(), ownership.shard()).equals(ownership.owner())
         && node.router.target(ownership.shard()).equals(Optional.of(ownership));

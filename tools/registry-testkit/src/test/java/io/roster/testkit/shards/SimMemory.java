@@ -37,7 +37,7 @@ final class SimMemory implements MemoryPartitions {
   private int merges;
   private int lost;
 
-  /** Joins the oldest node, or founds a store. */
+  /** Joins a node, or founds a store. */
   SimMemory(SimShardNode node) {
     this.node = node;
     store = new MemoryStore(this, () -> node.directory.all());
@@ -45,11 +45,11 @@ final class SimMemory implements MemoryPartitions {
     if (others.isEmpty()) {
       partitions = new LocalPartitions();
     } else {
-      SimShardNode oldest = others.getFirst();
-      var _ =
-          oldest.query(WorkerStore::headers); // a new node waits until lost partitions are marked
-      partitions = oldest.memory().partitions;
-      node.side = oldest.side;
+      SimShardNode seed =
+          others.get(node.world.plan.isExclusive() ? node.world.random.nextInt(others.size()) : 0);
+      var _ = seed.query(WorkerStore::headers); // a new node waits until lost partitions are marked
+      partitions = seed.memory().partitions;
+      node.side = seed.side;
     }
     keepSurveying();
   }

@@ -73,7 +73,7 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   private static WorkerType<?, ?, ?> typeOf(Activation activation, ShardsSim world) {
     return world.bank == null || activation.isDeclared()
-        ? SimWorker.type(activation.isDeclared(), world.plan.holdsAnswers())
+        ? SimWorker.type(activation.isDeclared(), world.plan)
         : world.bank.type;
   }
 

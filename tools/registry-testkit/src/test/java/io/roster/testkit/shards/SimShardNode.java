@@ -1,5 +1,6 @@
 package io.roster.testkit.shards;
 
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -21,8 +22,9 @@ import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.DatabaseSide;
+import io.roster.node.fleet.internal.side.MajoritySide;
 import io.roster.node.fleet.internal.side.MemorySide;
-import io.roster.node.fleet.internal.side.QuorumSide;
+import io.roster.node.fleet.internal.side.SideScope;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -30,6 +32,7 @@ import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -101,16 +104,17 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
     database = world.database;
     clockSkewMicros = world.random.nextLong(60_000_000);
     store = new SimStore(world, this);
-    voters = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
+    voters = world.plan.isInMemory() ? Optional.of(new SimVoters(this)) : Optional.empty();
     router = new Router(id, shards, this);
     placement = new Placement(id, world.plan.shards(), this::ringOf);
     node = new ShardNode(directory, placement, shards, router, this);
-    workingSide = newSide(node);
     memory = world.plan.isInMemory() ? Optional.of(new SimMemory(this)) : Optional.empty();
+    workingSide = newSide(node);
+    var types = Set.of(ShardsSim.PER_ID, ShardsSim.DECLARED);
     execute(
         () -> {
           node.onUp(describe());
-          node.setTypes(Set.of(ShardsSim.PER_ID, ShardsSim.DECLARED));
+          node.setTypes(new ShardMessage.Types(types, world.plan.isExclusive() ? types : Set.of()));
           workingSide.admit();
         });
   }
@@ -119,9 +123,19 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
     if (!world.plan.isInMemory()) {
       return new DatabaseSide(host, () -> database, store, this, world.votersOf.apply(id.name()));
     }
-    return voters.isPresent()
-        ? new QuorumSide(host, () -> memory().side(), voters.get())
-        : new MemorySide(host, () -> memory().side());
+    var majority = new MajoritySide(host, voters.orElseThrow(), this::holders);
+    memory().store.census.eras.follow(majority, placement::isExclusive);
+    return new MemorySide(host, () -> memory().side(), majority);
+  }
+
+  /** A real store answers no survey until it has dropped its dead members. */
+  private Set<NodeId> holders() {
+    return Sets.filter(memory().side().nodes(), it -> world.node(it).isAlive);
+  }
+
+  /** Where the simulated workers run. */
+  SideScope scope() {
+    return workingSide.scope(world.plan.isExclusive());
   }
 
   SimMemory memory() {
@@ -131,10 +145,14 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
   /** Reads or writes the store of this node's side at once. */
   <T> T query(StoreClient.Query<T> query) {
     try {
-      return query.on(memory.isPresent() ? memory().store : database);
+      return query.on(rows());
     } catch (StoreException e) {
       throw new AssertionError(e);
     }
+  }
+
+  WorkerStore rows() {
+    return memory.isPresent() ? memory().store : database;
   }
 
   void onUp(Placement.Node peer) {
@@ -199,6 +217,7 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
       tickNanos = Long.MAX_VALUE;
       boolean wasAway = workingSide.isStoreAway() || wasStoreAway;
       tickWithin(node.tick() ? 100 : 200);
+      memory.filter(it -> it.store.census.eras.needsSurvey()).ifPresent(SimMemory::survey);
       wasStoreAway = workingSide.isStoreAway();
       if (wasAway) {
         shards

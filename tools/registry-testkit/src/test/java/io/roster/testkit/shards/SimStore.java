@@ -57,20 +57,28 @@ final class SimStore implements StoreClient {
 
   private Change.Result apply(WorkerStore store, Change change, Queue<Runnable> facts)
       throws StoreException {
+    if (world.plan.isInMemory()) {
+      return commit(store, change);
+    }
     var row = List.of(new WorkerStore.Load(change.ownership(), change.name(), false));
     Row before = store.load(row).getFirst();
-    Change.Result result = store.commit(List.of(change)).getFirst();
+    Change.Result result = commit(store, change);
     Row after = store.load(row).getFirst();
-    world.simulation.note(
-        () ->
-            "%s: %s %s on %d: %s"
-                .formatted(node, change.kind(), change.name(), change.base(), result));
-    if (!world.plan.isInMemory() && !after.state().equals(before.state())) {
+    if (!after.state().equals(before.state())) {
       Iterables.consumingIterable(facts).forEach(Runnable::run);
       if (world.bank == null) {
         world.ledger.onRow(change.name(), after.state().map(SimWorker::entriesOf));
       }
     }
+    return result;
+  }
+
+  private Change.Result commit(WorkerStore store, Change change) throws StoreException {
+    Change.Result result = store.commit(List.of(change)).getFirst();
+    world.simulation.note(
+        () ->
+            "%s: %s %s on %d: %s"
+                .formatted(node, change.kind(), change.name(), change.base(), result));
     return result;
   }
 
@@ -92,21 +100,35 @@ final class SimStore implements StoreClient {
           if (world.outages > 0 || node.storeCuts > 0) {
             boolean isLate = !isForNode && world.random.nextInt(3) == 0;
             if (isLate) {
-              var _ = node.query(query);
+              runUnanswered(query);
             }
             fail(reply, answer, isLate);
           } else if (world.flakiness > 0 && world.random.nextInt(4) == 0) {
             // The node repeats it, and this attempt applies before or after that.
-            world.later(world.random.nextBoolean() ? 1 : 1_500, () -> node.query(query));
+            world.later(world.random.nextBoolean() ? 1 : 1_500, () -> runUnanswered(query));
             fail(reply, answer, true);
           } else {
-            T result = node.query(query);
+            T result;
+            try {
+              result = query.on(node.rows());
+            } catch (StoreException e) {
+              fail(reply, answer, e.mayHaveApplied());
+              return;
+            }
             writes.remove(reply);
             int millis = world.flakiness > 0 && world.random.nextInt(8) == 0 ? 1_200 : 2;
             Runnable arrival = () -> answer.accept(() -> reply.onResult(result));
             world.simulation.after(node.answerDelay, () -> world.later(millis, arrival));
           }
         });
+  }
+
+  private void runUnanswered(Query<?> query) {
+    try {
+      var _ = query.on(node.rows());
+    } catch (StoreException _) {
+      // The memory store is between two eras.
+    }
   }
 
   private void fail(Reply<?> reply, Consumer<Runnable> answer, boolean mayHaveApplied) {

@@ -4,10 +4,14 @@ import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.side.Voters;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A model of one node's lease. The nodes that the cluster has started with vote. */
+/**
+ * A model of one node's lease. The nodes that the cluster has started with vote. A majority list
+ * has an odd number of them.
+ */
 final class SimVoters implements Voters {
 
   private final SimShardNode node;
@@ -33,15 +37,33 @@ final class SimVoters implements Voters {
   }
 
   @Override
+  public boolean areConfigured() {
+    return node.world.plan.hasQuorum();
+  }
+
+  @Override
+  public Optional<String> refusal() {
+    return isHeld() ? Optional.empty() : Optional.of("it has no quorum");
+  }
+
+  @Override
   public boolean isHeld() {
     return isYoungerThan(TenureTiming.HOLD);
   }
 
   @Override
   public boolean isMajority(Set<NodeId> nodes) {
-    int voters = node.world.plan.nodes();
+    int voters =
+        areConfigured() ? node.world.plan.nodes() : (node.world.plan.nodes() - 1) / 2 * 2 + 1;
     return 2 * nodes.stream().filter(it -> it.name().value().charAt(0) < 'a' + voters).count()
         > voters;
+  }
+
+  @Override
+  public Set<NodeId> otherHolders() {
+    return node.world.incarnations().stream()
+        .filter(it -> !it.equals(node.id) && mayHoldQuorum(it))
+        .collect(Collectors.toSet());
   }
 
   @Override

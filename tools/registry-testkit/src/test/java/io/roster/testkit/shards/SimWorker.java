@@ -13,26 +13,27 @@ import java.util.List;
 
 /** The user's code: appends entries to its state, and replies with all of them. */
 record SimWorker(SimProcess process) implements Worker<String, SimEnvelope> {
-  private static final List<WorkerType<String, SimEnvelope, String>> TYPES =
+  private static final List<WorkerType<String, SimEnvelope, String>> EXCLUSIVE =
       List.of(
           WorkerType.of(
-                  ShardsSim.DECLARED,
-                  SimWorker.class,
-                  String.class,
-                  (it, _) -> new SimWorker(it.provided(SimProcess.class)))
-              .withMerge(SimWorker::union),
+              ShardsSim.DECLARED,
+              SimWorker.class,
+              String.class,
+              (it, _) -> new SimWorker(it.provided(SimProcess.class))),
           WorkerType.perId(
-                  ShardsSim.PER_ID,
-                  SimWorker.class,
-                  it -> new SimWorker(it.provided(SimProcess.class)))
-              .withMerge(SimWorker::union));
+              ShardsSim.PER_ID,
+              SimWorker.class,
+              it -> new SimWorker(it.provided(SimProcess.class))));
+  private static final List<WorkerType<String, SimEnvelope, String>> TYPES =
+      EXCLUSIVE.stream().map(it -> it.withMerge(SimWorker::union)).toList();
   private static final List<WorkerType<String, SimEnvelope, String>> PERIODIC =
       TYPES.stream()
           .map(it -> it.withDurability(new Durability.Interval(Duration.ofMillis(300))))
           .toList();
 
-  static WorkerType<String, SimEnvelope, String> type(boolean isDeclared, boolean holdsAnswers) {
-    return (holdsAnswers ? TYPES : PERIODIC).get(isDeclared ? 0 : 1);
+  static WorkerType<String, SimEnvelope, String> type(boolean isDeclared, ShardsSim.Plan plan) {
+    var mergeable = plan.holdsAnswers() ? TYPES : PERIODIC;
+    return (plan.isExclusive() ? EXCLUSIVE : mergeable).get(isDeclared ? 0 : 1);
   }
 
   static String entriesOf(ByteString row) {

@@ -120,11 +120,11 @@ public final class NodeReadiness {
         !wasReady
             && !parts.hasDatabase()
             && arbiter.isNeeded()
-            && parts.logVersion().isPresent()
-            && parts.services().quorum().isHeld()
-            && fleet.standing() == Standing.JOINING
+            && (parts.logVersion().isPresent()
+                ? parts.services().quorum().isHeld() && fleet.standing() == Standing.JOINING
+                : !parts.quorum().enabled() && fleet.awaitsMajority())
             && parts.system().ticker().nowNanos() - startNanos < VOTERS_WAIT.toNanos();
-    return Optional.of(fleet.side().describeJoining()).filter(_ -> awaitsVoters);
+    return Optional.of(fleet.side().scope(true).describeJoining()).filter(_ -> awaitsVoters);
   }
 
   /** The names arrive through the log. A single voter has no peer whose names it could lack. */

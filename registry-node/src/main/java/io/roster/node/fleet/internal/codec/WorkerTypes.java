@@ -80,6 +80,20 @@ public final class WorkerTypes {
         .collect(Collectors.toUnmodifiableSet());
   }
 
+  /** Whether the type is registered, and has a state that cannot be merged. */
+  public boolean isExclusive(String alias) {
+    WorkerType<?, ?, ?> type = types.get(alias);
+    return type != null && type.merge().isEmpty() && hasState(type);
+  }
+
+  private static boolean hasState(WorkerType<?, ?, ?> type) {
+    boolean isEmpty =
+        type.form().type() instanceof Class<?> state
+            && state.isRecord()
+            && state.getRecordComponents().length == 0;
+    return type.isMovable() && !isEmpty;
+  }
+
   /** The name of a worker of a registered type. See {@code Fleet.worker}. */
   public ProcessName nameOf(WorkerType<?, ?, ?> type, String id) {
     ProcessName name = type.isPerId() ? type.nameOf(id) : new ProcessName(id);

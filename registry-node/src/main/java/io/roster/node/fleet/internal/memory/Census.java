@@ -76,6 +76,8 @@ public final class Census {
 
   private record Listing(long hash, List<MemoryFact> facts) {}
 
+  public final Eras eras = new Eras(this);
+
   private final MemoryPartitions partitions;
   private final BooleanSupplier knowsShards;
   private volatile long born;
@@ -124,12 +126,22 @@ public final class Census {
 
   /** Reads all partitions, and founds the store if there is none. Blocks. */
   public synchronized Report survey(long nowMicros) throws StoreException {
+    return survey(nowMicros, false);
+  }
+
+  /** With {@code acceptsLoss}, the states that are left count as the newest. */
+  public synchronized Report survey(long nowMicros, boolean acceptsLoss) throws StoreException {
+    Optional<Eras.View> view = eras.view();
     List<MemoryOutcome> outcomes = callAnyway(toAll(command(Kind.SURVEY)));
     if (born == 0) {
       outcomes = find(outcomes, nowMicros);
     }
     List<MemorySurvey> all = Lists.transform(outcomes, MemoryOutcome::getSurvey);
     born = all.stream().mapToLong(it -> it.getMark().getBorn()).min().orElseThrow();
+    List<MemoryMark> marks = Lists.transform(all, MemorySurvey::getMark);
+    if (view.isPresent()) {
+      outcomes = eras.update(view.get(), marks, nowMicros, acceptsLoss).orElse(outcomes);
+    }
     int nodes = Math.max(1, partitions.side().nodes().size());
     share = shareOf(Math.max(1, nodes - 1));
     growth = share / shareOf(nodes);

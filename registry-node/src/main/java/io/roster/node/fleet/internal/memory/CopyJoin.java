@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A state survives if both copies have it, or if the other copy has never seen it. If two rows
  * survive, ours stays and theirs is kept beside it. A shard whose states have changed loses its
  * owner, so that its workers load them.
+ *
+ * <p>If one copy has gone on to a later {@linkplain Eras era} without the other, it has all
+ * confirmed writes of exclusive types. Its rows of those types then stand, also the deleted ones.
  */
 final class CopyJoin {
 
@@ -47,6 +50,27 @@ final class CopyJoin {
     node = command.getText();
     isRepeat = command.getAgain();
     theirs.apply(command.getFactsList());
+  }
+
+  /** Whether {@code copy} has all confirmed writes of exclusive types that {@code other} has. */
+  private static boolean succeeds(PartitionCopy copy, PartitionCopy other) {
+    long era = other.mark.getEra();
+    return copy.mark.getWhole()
+        && copy.mark.getBorn() == other.mark.getBorn()
+        && copy.mark.getEra() > era
+        && copy.mark.getLostIn() < era
+        && copy.repeats.contains(era);
+  }
+
+  /** The copy whose row stands, if there is no need to compare the rows. */
+  private Optional<PartitionCopy> decider(String key) {
+    boolean isOurs = succeeds(ours, theirs);
+    if (!isOurs && !succeeds(theirs, ours)) {
+      return Optional.empty();
+    }
+    PartitionCopy ahead = isOurs ? ours : theirs;
+    Entry row = (isOurs ? theirs : ours).rows.getOrDefault(key, ahead.rows.get(key));
+    return Optional.of(ahead).filter(_ -> row != null && row.era() != 0);
   }
 
   void run() {
@@ -72,14 +96,32 @@ final class CopyJoin {
     record.accept(Facts.of(join(ours.mark, theirs.mark)));
   }
 
-  /** A store that was founded later knows nothing of what the first one has lost. */
   private static MemoryMark join(MemoryMark one, MemoryMark other) {
+    MemoryMark newer = one.getEra() >= other.getEra() ? one : other;
+    return joinLosses(one, other).toBuilder()
+        .setEra(newer.getEra())
+        .setFloor(newer.getFloor())
+        .clearMembers()
+        .addAllMembers(newer.getMembersList())
+        .build();
+  }
+
+  /** Whether a copy has all that the other has lost. */
+  private static boolean restores(MemoryMark copy, MemoryMark other) {
+    return copy.getWhole() && copy.getEra() >= other.getLostIn();
+  }
+
+  /** A store that was founded later knows nothing of what the first one has lost. */
+  private static MemoryMark joinLosses(MemoryMark one, MemoryMark other) {
     if (one.getBorn() != other.getBorn()) {
       boolean isFirst = one.getBorn() != 0 && one.getBorn() < other.getBorn();
       return isFirst || other.getBorn() == 0 ? one : other;
     }
     MemoryMark later = one.getLostMicros() >= other.getLostMicros() ? one : other;
-    return later.toBuilder().setWhole(one.getWhole() || other.getWhole()).build();
+    return later.toBuilder()
+        .setWhole(restores(one, other) || restores(other, one))
+        .setLostIn(Math.max(one.getLostIn(), other.getLostIn()))
+        .build();
   }
 
   private void joinHeaders() {
@@ -118,13 +160,17 @@ final class CopyJoin {
     var survivors = new ArrayList<MemoryValue>();
     own.stream().filter(it -> has(other, it) || !hasSeen(theirs, it)).forEach(survivors::add);
     other.stream().filter(it -> !has(own, it) && !hasSeen(ours, it)).forEach(survivors::add);
+    Optional<PartitionCopy> decider = decider(key);
+    survivors.removeIf(it -> decider.isPresent() && !it.hasKept());
     // Each side has kept the row of the other, or each has seen the other's and lacks it.
     MemoryValue row =
-        survivors.stream()
-            .filter(it -> !it.hasKept())
-            .findFirst()
-            .or(() -> standIn(key))
-            .orElse(null);
+        decider.isPresent()
+            ? valueOf(decider.get(), key)
+            : survivors.stream()
+                .filter(it -> !it.hasKept())
+                .findFirst()
+                .or(() -> standIn(key))
+                .orElse(null);
 
     var facts = new ArrayList<MemoryFact>();
     if (row == null && ownRow != null && ownRow.state() != null) {
@@ -142,6 +188,11 @@ final class CopyJoin {
     if (!facts.isEmpty()) {
       changed.add(Keys.shard(key));
     }
+  }
+
+  private static @Nullable MemoryValue valueOf(PartitionCopy copy, String key) {
+    Entry row = copy.rows.get(key);
+    return row == null ? null : row.toValue(key).build();
   }
 
   /** The row, unless it only stands in, and then the kept states. */

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.memory;
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.store.Kept;
@@ -21,6 +22,9 @@ import io.roster.proto.memory.wire.MemoryValue;
 import io.roster.proto.shards.wire.ShardHeader;
 import java.util.ArrayList;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and reads the messages of the memory store. */
@@ -30,6 +34,20 @@ final class Facts {
 
   static MemoryFact of(MemoryMark mark) {
     return MemoryFact.newBuilder().setMark(mark).build();
+  }
+
+  static MemoryMark markOf(long era, long floor, Set<NodeId> members) {
+    var mark = MemoryMark.newBuilder().setEra(era).setFloor(floor);
+    for (NodeId member : new TreeSet<>(members)) {
+      mark.addMembersBuilder().setName(member.name().value()).setIncarnation(member.incarnation());
+    }
+    return mark.build();
+  }
+
+  static Set<NodeId> membersOf(MemoryMark mark) {
+    return mark.getMembersList().stream()
+        .map(it -> new NodeId(new NodeName(it.getName()), it.getIncarnation()))
+        .collect(Collectors.toSet());
   }
 
   static MemoryFact of(ShardHeader header) {

@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
 
 /**
  * The replicated partitions of the memory store, as one node reaches them. Thread-safe. A command
- * succeeds only when a second node has its effect, if there is one.
+ * succeeds only when all copies have its effect.
  */
 public interface MemoryPartitions {
 

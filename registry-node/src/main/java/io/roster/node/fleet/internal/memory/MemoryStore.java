@@ -181,12 +181,14 @@ public final class MemoryStore implements WorkerStore {
 
   @Override
   public List<Row> load(List<Load> loads) throws StoreException {
-    return census.call(Lists.transform(loads, this::request)).stream().map(Facts::readRow).toList();
+    return callInEra(Lists.transform(loads, this::request)).stream().map(Facts::readRow).toList();
   }
 
-  /** Does not block. Calls one of the two later, on any thread. */
+  /** Does not block. Calls one of the two on any thread, and only {@code failed} at once. */
   public void load(Load load, Consumer<Row> done, Consumer<StoreException> failed) {
-    submit(request(load), outcome -> done.accept(Facts.readRow(outcome)), failed);
+    var command = commandFor(load.ownership().type(), Kind.LOAD);
+    Request request = request(load, command.setAgain(command.getValue().getEra() != 0));
+    submit(request, outcome -> done.accept(Facts.readRow(outcome)), failed);
   }
 
   @Override
@@ -200,7 +202,7 @@ public final class MemoryStore implements WorkerStore {
   }
 
   private Request request(Load load) {
-    return request(load, command(Kind.LOAD));
+    return request(load, commandFor(load.ownership().type(), Kind.LOAD));
   }
 
   private static Request request(Load load, MemoryCommand.Builder command) {
@@ -211,7 +213,7 @@ public final class MemoryStore implements WorkerStore {
 
   @Override
   public List<Change.Result> commit(List<Change> changes) throws StoreException {
-    var outcomes = census.call(Lists.transform(changes, change -> request(change, false)));
+    var outcomes = callInEra(Lists.transform(changes, change -> request(change, false)));
     var results = new ArrayList<Change.Result>();
     for (MemoryOutcome outcome : outcomes) {
       Change change = changes.get(results.size());
@@ -221,7 +223,7 @@ public final class MemoryStore implements WorkerStore {
     return results;
   }
 
-  /** Does not block. Calls one of the two later, on any thread. */
+  /** Does not block. Calls one of the two on any thread, and only {@code failed} at once. */
   public void commit(Change change, Consumer<Change.Result> done, Consumer<StoreException> failed) {
     submit(
         request(change, false),
@@ -248,7 +250,7 @@ public final class MemoryStore implements WorkerStore {
               case ERASE -> Kind.ERASE;
             });
     var value = MemoryValue.newBuilder().setKey(key).setEpoch(ownership.term());
-    value.setVersion(change.base());
+    value.setVersion(change.base()).setEra(census.eras.numberFor(ownership.type()));
     if (restores) {
       var base = value.clone();
       change.before().ifPresent(base::setState);
@@ -286,7 +288,7 @@ public final class MemoryStore implements WorkerStore {
     long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     for (Imported worker : workers) {
       ShardId shard = worker.shard(Keys.SHARDS);
-      var command = command(Kind.INSERT).setAgain(isFull);
+      var command = commandFor(worker.type(), Kind.INSERT).setAgain(isFull);
       var value = command.getValueBuilder().setKey(Keys.of(shard, worker.name()));
       worker.state().ifPresent(value::setState);
       worker
@@ -295,7 +297,7 @@ public final class MemoryStore implements WorkerStore {
       worker.kept().forEach(state -> command.addFacts(Facts.put(Facts.write(state))));
       requests.add(new Request(Keys.partition(shard), command.build()));
     }
-    return census.call(requests).stream()
+    return callInEra(requests).stream()
         .map(
             outcome ->
                 switch (outcome.getResult()) {
@@ -430,17 +432,46 @@ public final class MemoryStore implements WorkerStore {
   }
 
   private MemoryOutcome call(Request request) throws StoreException {
-    return census.call(List.of(request)).getFirst();
+    return callInEra(List.of(request)).getFirst();
+  }
+
+  /** A command about the state of one worker. */
+  private MemoryCommand.Builder commandFor(String type, Kind kind) {
+    var command = command(kind);
+    command.getValueBuilder().setEra(census.eras.numberFor(type));
+    return command;
+  }
+
+  private List<MemoryOutcome> callInEra(List<Request> requests) throws StoreException {
+    if (!requests.stream().map(Request::command).allMatch(census.eras::maySend)) {
+      throw failureOf(Eras.withheld(Result.UNAVAILABLE));
+    }
+    List<MemoryOutcome> outcomes = census.call(requests);
+    for (int i = 0; i < requests.size(); i++) {
+      MemoryOutcome outcome = census.eras.check(requests.get(i).command(), outcomes.get(i));
+      if (Census.hasFailed(outcome)) {
+        throw failureOf(outcome);
+      }
+    }
+    return outcomes;
+  }
+
+  private static StoreException failureOf(MemoryOutcome outcome) {
+    return new StoreException(outcome.getDetail(), outcome.getResult() == Result.UNKNOWN, null);
   }
 
   private void submit(
       Request request, Consumer<MemoryOutcome> done, Consumer<StoreException> failed) {
+    if (!census.eras.maySend(request.command())) {
+      failed.accept(failureOf(Eras.withheld(Result.UNAVAILABLE)));
+      return;
+    }
     partitions.submit(
         request,
-        outcome -> {
+        answer -> {
+          MemoryOutcome outcome = census.eras.check(request.command(), answer);
           if (Census.hasFailed(outcome)) {
-            boolean mayHaveRun = outcome.getResult() == Result.UNKNOWN;
-            failed.accept(new StoreException(outcome.getDetail(), mayHaveRun, null));
+            failed.accept(failureOf(outcome));
           } else {
             done.accept(outcome);
           }

@@ -73,6 +73,7 @@ final class PartitionCommands {
     MemoryValue value = command.getValue();
     switch (command.getKind()) {
       case SURVEY, FOUND -> {
+        command.getFactsList().forEach(fact -> enterEra(fact.getMark()));
         purge();
         out.setSurvey(survey());
       }
@@ -90,7 +91,7 @@ final class PartitionCommands {
       case REMOVE -> writes.stop(command.getHeader());
       case OPEN -> open(command, out);
       case RELEASE -> release(command.getHeader());
-      case LOAD -> load(value.getKey(), command.getNumber() != 0, out);
+      case LOAD -> load(command, out);
       case CONFIRM, PUT, DELETE, ERASE -> out.setResult(writes.write(command));
       case INSERT -> out.setResult(insert(command));
       case SCAN -> scan(command, out);
@@ -235,9 +236,10 @@ final class PartitionCommands {
 
   // Rows
 
-  private void load(String key, boolean onlySize, MemoryOutcome.Builder out) {
-    Entry row = copy.rows.get(key);
-    if (onlySize) {
+  private void load(MemoryCommand command, MemoryOutcome.Builder out) {
+    String key = command.getValue().getKey();
+    Entry row = copy.currentRow(key);
+    if (command.getNumber() != 0) {
       out.getSurveyBuilder().setBytes(row == null ? 0 : row.toValue(key).getState().size());
       return;
     }
@@ -248,6 +250,9 @@ final class PartitionCommands {
     }
     if (row != null) {
       out.addFacts(Facts.put(row.toValue(key)));
+      if (command.getAgain()) { // its write may have been unconfirmed, and missed by a backup
+        record(Facts.put(row.toValue(key)));
+      }
     }
     if (worker != null) {
       out.addFacts(Facts.of(worker));
@@ -333,7 +338,7 @@ final class PartitionCommands {
 
   /** An id that may be lost counts as existing. */
   private Result exists(String key) {
-    Entry row = copy.rows.get(key);
+    Entry row = copy.currentRow(key);
     boolean exists =
         row == null
             ? !copy.mark.getWhole()
@@ -367,6 +372,21 @@ final class PartitionCommands {
   }
 
   // Losses
+
+  /** See {@link Eras}. */
+  private void enterEra(MemoryMark next) {
+    var mark = copy.mark.toBuilder();
+    // A whole copy without an era is new, or its loss has just been accepted.
+    if (mark.getEra() < next.getFloor() && !(mark.getWhole() && mark.getEra() == 0)) {
+      mark.setWhole(false).setLostIn(next.getFloor());
+    }
+    if (mark.getEra() <= next.getEra()) {
+      mark.setEra(next.getEra()).setFloor(next.getFloor());
+      mark.clearMembers().addAllMembers(next.getMembersList());
+    }
+    record(Facts.of(mark.build()));
+    record(Facts.repeat(next.getEra()));
+  }
 
   private void reportLoss(MemoryMark loss) {
     if (loss.getLostMicros() > copy.mark.getLostMicros()) {

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.memory;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowIndex;
@@ -16,6 +17,7 @@ import io.roster.proto.memory.wire.MemoryValue;
 import io.roster.proto.shards.wire.ShardHeader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,13 +62,22 @@ public final class PartitionCopy {
   /** A node that was away for longer starts a stopped worker again. */
   private static final long STOP_MILLIS = Duration.ofDays(1).toMillis();
 
-  /** {@code writer} is zero if the row only stands in for one that this copy has missed. */
+  /**
+   * {@code writer} is zero if the row only stands in for one that this copy has missed. {@code era}
+   * is zero unless its type is exclusive.
+   */
   record Entry(
-      long version, long term, long generation, long writer, long seq, @Nullable ByteString state) {
+      long version,
+      long term,
+      long era,
+      long generation,
+      long writer,
+      long seq,
+      @Nullable ByteString state) {
 
     MemoryValue.Builder toValue(String key) {
       var value = MemoryValue.newBuilder().setKey(key).setVersion(version).setEpoch(term);
-      value.setGeneration(generation).setWriter(writer).setSeq(seq);
+      value.setGeneration(generation).setWriter(writer).setSeq(seq).setEra(era);
       return state == null ? value : value.setState(state);
     }
   }
@@ -99,7 +110,10 @@ public final class PartitionCopy {
 
   final SequencedMap<Long, Long> seen = new LinkedHashMap<>();
 
-  /** The hashes of writes that this copy contains, and that another may have as its own. */
+  /**
+   * The hashes of writes that this copy contains, and that another may have as its own. Also the
+   * eras that it has taken part in.
+   */
   final SequencedSet<Long> repeats = new LinkedHashSet<>();
 
   /** For the rows that share bytes with their earlier versions: about how much heap that wastes. */
@@ -140,6 +154,19 @@ public final class PartitionCopy {
       run.record(Facts.seen(writer, before, seq));
     }
     return new Executed(outcomes, run.facts);
+  }
+
+  /** Whether a member of this copy's era is not among these node ids. */
+  public synchronized boolean hasLostMember(Collection<String> nodes) {
+    return !Facts.membersOf(mark).stream().map(NodeId::toString).allMatch(nodes::contains);
+  }
+
+  /** The row, unless it is of an exclusive type and may be older than a write that is lost. */
+  @Nullable Entry currentRow(String key) {
+    Entry row = rows.get(key);
+    return row != null && !mark.getWhole() && row.era != 0 && row.era < mark.getLostIn()
+        ? null
+        : row;
   }
 
   /** Makes this copy the first to have a value. */
@@ -270,6 +297,7 @@ public final class PartitionCopy {
         new Entry(
             value.getVersion(),
             value.getEpoch(),
+            value.getEra(),
             value.getGeneration(),
             value.getWriter(),
             value.getSeq(),

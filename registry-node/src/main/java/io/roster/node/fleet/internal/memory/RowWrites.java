@@ -38,6 +38,13 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
    * restores what this copy has missed.
    */
   Result write(MemoryCommand command) {
+    long era = command.getValue().getEra();
+    if (era != 0 && era < copy.mark.getEra()) { // another node has begun this era
+      var later = command.toBuilder();
+      later.getValueBuilder().setEra(copy.mark.getEra());
+      later.getFactsBuilderList().forEach(it -> it.getPutBuilder().setEra(copy.mark.getEra()));
+      return write(later.build());
+    }
     MemoryValue value = command.getValue();
     String key = value.getKey();
     ShardHeader header = copy.headers.get(Keys.shard(key));
@@ -53,10 +60,10 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
     if (header == null || header.getEpoch() != value.getEpoch() || !header.hasOwner()) {
       return Result.FENCED;
     }
-    Entry row = copy.rows.get(key);
+    Entry row = copy.currentRow(key);
     if (versionOf(row) < value.getVersion()) {
       command.getFactsList().forEach(record);
-      row = copy.rows.get(key);
+      row = copy.currentRow(key);
     }
     if (versionOf(row) < value.getVersion()) {
       return Result.BEHIND;
@@ -129,7 +136,10 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
     }
     var erased = MemoryValue.newBuilder().setKey(key).setVersion(value.getVersion() + 1);
     supersede(key, row);
-    record.accept(leavesRow ? Facts.put(erased.setGeneration(nowMicros)) : Facts.delete(key));
+    record.accept(
+        leavesRow
+            ? Facts.put(erased.setGeneration(nowMicros).setEra(value.getEra()))
+            : Facts.delete(key));
     copy.keptOf(key).forEach(it -> record.accept(Facts.discard(key, it.getKept().getId())));
     return Result.DONE;
   }

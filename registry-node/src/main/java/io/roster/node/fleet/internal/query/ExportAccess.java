@@ -63,9 +63,18 @@ public record ExportAccess(
 
   /** Throws if the memory store has lost states, or they are beyond a split. It asks now. */
   public void requireAllStates() throws StoreException {
+    requireWorkingSide();
     if (source.lacksStates()) {
       throw new IllegalStateException(
           "some states are lost or beyond a split: heal it, or run 'roster workers accept-loss'");
+    }
+  }
+
+  /** Throws if the workers of some type run on another side, whose states may be newer. */
+  private void requireWorkingSide() {
+    Optional<String> cutOff = side.scope(placement.hasExclusiveTypes()).cutOff();
+    if (cutOff.isPresent()) {
+      throw new IllegalStateException(cutOff.get());
     }
   }
 
@@ -92,10 +101,7 @@ public record ExportAccess(
       if (missing.isEmpty() && state.equals(freeze.state())) {
         return new Agreement(state.stamp(), state.isOn(), nodes);
       }
-      Optional<String> cutOff = side.cutOff();
-      if (cutOff.isPresent()) {
-        throw new IllegalStateException(cutOff.get());
-      }
+      requireWorkingSide();
       if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
         throw new IllegalStateException(
             "expected all nodes to confirm within %d s, got: no confirmation from %s"
@@ -119,6 +125,7 @@ public record ExportAccess(
 
   /** Stores a hold, and returns its name. Each node must then {@link #applyHold}. */
   public ProcessName addHold(NameFilter workers) throws StoreException, InterruptedException {
+    requireWorkingSide();
     var hold = ImportHolds.declarationOf(workers, ShardLoop.nowMicros());
     var _ = StoreCall.repeat(() -> store().declare(List.of(hold)));
     return hold.ownership().shard().key();

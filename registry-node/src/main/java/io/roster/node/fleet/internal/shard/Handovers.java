@@ -336,7 +336,7 @@ final class Handovers {
   }
 
   private boolean mayTake(Ownership ownership, int workers) {
-    return host.side().standing() == Standing.WORKING
+    return lifecycle.scopeOf(ownership).standing() == Standing.WORKING
         && !placement.isLeaving(host.self())
         && placement.typesOf(host.self()).contains(ownership.type())
         && !lifecycle.isBusy(ownership.shard())

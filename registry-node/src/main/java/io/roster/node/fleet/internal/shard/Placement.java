@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Where shards should run. Confined to its node's thread, except for {@link #place}. */
 public final class Placement {
@@ -18,16 +19,20 @@ public final class Placement {
   /** What gossip says about a node that is up. */
   public record Node(NodeId id, int weight, boolean isLeaving, boolean isSuspect) {}
 
+  private static final ShardMessage.Types NO_TYPES = new ShardMessage.Types(Set.of(), Set.of());
+
   private final NodeId self;
   private final int shardsPerType;
   private final Function<Map<NodeName, Integer>, Ring> ringOf;
   private final Map<NodeId, Node> nodes = new HashMap<>();
 
   /** The types that each node can run. They may arrive before gossip reports the node. */
-  private final Map<NodeId, Set<String>> types = new HashMap<>();
+  private final Map<NodeId, ShardMessage.Types> types = new HashMap<>();
 
   private Set<NodeId> side = Set.of();
+  private Set<NodeId> exclusiveSide = Set.of();
   private Set<NodeName> aside = Set.of();
+  private volatile Set<String> exclusive = Set.of();
 
   private record Candidates(Map<NodeName, Node> nodes, Ring ring) {}
 
@@ -66,6 +71,19 @@ public final class Placement {
     return byType.keySet();
   }
 
+  /**
+   * Whether the type has a state that cannot be merged: by this node's code if it runs the type,
+   * and otherwise by that of any node. Thread-safe.
+   */
+  public boolean isExclusive(String type) {
+    return exclusive.contains(type);
+  }
+
+  /** Thread-safe. */
+  public boolean hasExclusiveTypes() {
+    return !exclusive.isEmpty();
+  }
+
   /** The nodes on the ring of a type. */
   public List<NodeId> nodesOf(String type) {
     Candidates candidates = byType.get(type);
@@ -79,7 +97,11 @@ public final class Placement {
   }
 
   Set<String> typesOf(NodeId node) {
-    return types.getOrDefault(node, Set.of());
+    return announced(node).aliases();
+  }
+
+  ShardMessage.Types announced(NodeId node) {
+    return types.getOrDefault(node, NO_TYPES);
   }
 
   /** Whether the nodes of the side that are up have all said what they can run. */
@@ -116,13 +138,20 @@ public final class Placement {
     return update();
   }
 
-  boolean onTypes(NodeId node, Set<String> runnable) {
+  boolean onTypes(NodeId node, ShardMessage.Types runnable) {
     types.put(node, runnable);
+    ShardMessage.Types own = announced(self);
+    exclusive =
+        types.values().stream()
+            .flatMap(it -> it.exclusive().stream())
+            .filter(type -> !own.aliases().contains(type) || own.exclusive().contains(type))
+            .collect(Collectors.toUnmodifiableSet());
     return update();
   }
 
-  boolean onSide(Set<NodeId> working) {
+  boolean onSide(Set<NodeId> working, Set<NodeId> ofExclusive) {
     side = working;
+    exclusiveSide = ofExclusive;
     return update();
   }
 
@@ -138,9 +167,12 @@ public final class Placement {
       Node node = nodes.get(id);
       if (node != null && !node.isLeaving && node.weight > 0) {
         var plain = new Node(id, node.weight, false, false);
-        typesOf(id)
-            .forEach(
-                type -> able.computeIfAbsent(type, _ -> new HashMap<>()).put(id.name(), plain));
+        for (String type : typesOf(id)) {
+          Map<NodeName, Node> among = able.computeIfAbsent(type, _ -> new HashMap<>());
+          if (!isExclusive(type) || exclusiveSide.contains(id)) {
+            among.put(id.name(), plain);
+          }
+        }
       }
     }
     for (var among : able.values()) {

@@ -19,7 +19,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +53,7 @@ public final class Router {
   private final Set<Route> holding = ConcurrentHashMap.newKeySet();
   private final AtomicInteger held = new AtomicInteger();
   private final AtomicLong everHeld = new AtomicLong();
-  private volatile Supplier<Optional<String>> refusal = Optional::empty;
+  private volatile Function<ShardId, Optional<String>> refusal = _ -> Optional.empty();
   private volatile boolean isPaused;
 
   public Router(NodeId self, LocalShards shards, Host host) {
@@ -64,7 +63,7 @@ public final class Router {
   }
 
   public void send(ShardId shard, ShardEnvelope envelope) {
-    Optional<String> refused = refusal.get();
+    Optional<String> refused = refusal.apply(shard);
     if (refused.isPresent()) {
       envelope.failAsUnavailable(refused.get());
     } else {
@@ -174,8 +173,8 @@ public final class Router {
         });
   }
 
-  /** Fails all waiting and later envelopes while {@code reason} gives one. Any thread calls it. */
-  public void refuseWhile(Supplier<Optional<String>> reason) {
+  /** Fails the envelopes of a shard while {@code reason} gives one. Any thread calls it. */
+  public void refuseWhile(Function<ShardId, Optional<String>> reason) {
     refusal = reason;
   }
 
@@ -186,7 +185,7 @@ public final class Router {
    */
   public List<ShardId> tick(Function<ShardId, String> obstacle) {
     for (Route route : holding) {
-      Optional<String> refused = refusal.get();
+      Optional<String> refused = refusal.apply(route.shard);
       synchronized (route) {
         if (refused.isPresent()) {
           route.fail(_ -> true, it -> it.failAsUnavailable(refused.get()));

@@ -75,6 +75,7 @@ public final class Shard implements ShardPort {
 
   private final Host host;
   private final boolean holdsAnswers;
+  private final boolean isExclusive;
   private final Map<ProcessName, Activation> activations = new LinkedHashMap<>();
 
   /** While it is paused: the activations that still run code or write. */
@@ -89,10 +90,15 @@ public final class Shard implements ShardPort {
   private final Set<ProcessName> uncertain = new HashSet<>();
 
   /** {@code holdsAnswers} is that of its type's durability. */
-  public Shard(Ownership ownership, boolean holdsAnswers, Host host) {
+  public Shard(Ownership ownership, boolean holdsAnswers, boolean isExclusive, Host host) {
     this.ownership = ownership;
     this.holdsAnswers = holdsAnswers;
+    this.isExclusive = isExclusive;
     this.host = host;
+  }
+
+  boolean isExclusive() {
+    return isExclusive;
   }
 
   @Override
@@ -289,14 +295,14 @@ public final class Shard implements ShardPort {
 
   @Override
   public void checkMayRun() {
-    if (!host.side().mayRun()) {
+    if (!host.side().scope(isExclusive).mayRun()) {
       lose(Ending.QUORUM_LOST);
     }
   }
 
   @Override
   public boolean checkMayAcknowledge() {
-    boolean may = host.side().mayAcknowledge();
+    boolean may = host.side().scope(isExclusive).mayAcknowledge();
     if (!may) {
       lose(Ending.QUORUM_LOST);
     }

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.PauseDetector;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
+import io.roster.node.fleet.internal.side.SideScope;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
@@ -148,20 +149,26 @@ final class ShardBalancer {
     }
     Shard shard = shards.find(id).orElse(null);
     if (shard != null) {
-      return shard.phase() != Phase.OPEN || reconcileOpen(shard);
+      return shard.phase() != Phase.OPEN
+          || (lifecycle.scopeOf(shard.ownership()).mayOpen() && reconcileOpen(shard));
     }
     Ownership ownership =
         directory.find(id).orElse(id.isDeclared() ? null : Ownership.unopened(id));
     if (ownership == null) {
       return true;
     }
-    if (lifecycle.awaitsExits(id)) {
+    SideScope side = lifecycle.scopeOf(ownership);
+    if (!side.mayOpen()) {
+      return true; // all shards are reviewed when that changes
+    }
+    if (lifecycle.awaitsExits(ownership)) {
       return false;
     }
     boolean isFree =
-        ownership.owner().filter(it -> !it.equals(self) && host.side().contains(it)).isEmpty();
+        ownership.owner().filter(it -> !it.equals(self) && side.contains(it)).isEmpty();
     if (isFree && placement.place(ownership.type(), id).equals(Optional.of(self))) {
-      if (ownership.owner().filter(it -> !it.equals(self) && host.side().awaits(it)).isPresent()) {
+      if (ownership.owner().filter(it -> !it.equals(self) && side.awaits(it)).isPresent()
+          || !side.mayClaim()) {
         return false;
       }
       lifecycle.open(ownership);

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -45,6 +46,11 @@ public interface ShardEnvironment extends Shard.Host {
   /** The exception: this blocks, on a thread of the store. */
   default List<Ownership> readHeaders(WorkerStore store) throws StoreException {
     return store.headers();
+  }
+
+  /** See {@link WorkingSide.Host#hasEras}. */
+  default boolean hasEras(NodeId node) {
+    return true;
   }
 
   Type type(String alias);

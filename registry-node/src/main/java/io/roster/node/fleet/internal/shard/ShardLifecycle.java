@@ -6,6 +6,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
+import io.roster.node.fleet.internal.side.SideScope;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Opens shards in the store, serves them, and ends them when they are stopped, released or lost.
@@ -30,6 +32,7 @@ final class ShardLifecycle {
   /** How long a lost shard waits for the results of its writes. */
   private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
 
+  private final Placement placement;
   private final LocalShards shards;
   private final Directory directory;
   private final DirectorySync sync;
@@ -55,12 +58,14 @@ final class ShardLifecycle {
       new StoreQueue.Kind<>(all -> store -> release(store, all), this::onReleased);
 
   ShardLifecycle(
+      Placement placement,
       LocalShards shards,
       Directory directory,
       DirectorySync sync,
       StoreQueue requests,
       ShardEnvironment host,
       Supplier<Handovers> handovers) {
+    this.placement = placement;
     this.shards = shards;
     this.directory = directory;
     this.sync = sync;
@@ -70,12 +75,18 @@ final class ShardLifecycle {
   }
 
   boolean isEmpty() {
-    return busy.isEmpty() && !hasWorkers();
+    return busy.isEmpty() && !hasWorkers(false);
   }
 
   /** Whether workers may run here, also in shards that are lost. */
-  boolean hasWorkers() {
-    return !shards.all().isEmpty() || hasLostWorkers();
+  boolean hasWorkers(boolean onlyExclusive) {
+    return Stream.concat(shards.all().stream(), lingering.keySet().stream())
+        .anyMatch(it -> !onlyExclusive || it.isExclusive());
+  }
+
+  /** Where the workers of this shard run. */
+  SideScope scopeOf(Ownership ownership) {
+    return host.side().scope(placement.isExclusive(ownership.type()));
   }
 
   boolean hasLostWorkers() {
@@ -87,8 +98,9 @@ final class ShardLifecycle {
   }
 
   /** Whether workers that have lost this shard here must exit first. */
-  boolean awaitsExits(ShardId id) {
-    long waitNanos = host.side().exitWait().toNanos();
+  boolean awaitsExits(Ownership ownership) {
+    ShardId id = ownership.shard();
+    long waitNanos = scopeOf(ownership).exitWait().toNanos();
     long since = host.nowNanos() - waitNanos;
     return waitNanos > 0
         && lingering.entrySet().stream()
@@ -154,7 +166,8 @@ final class ShardLifecycle {
             .find(id)
             .map(it -> it.term() > ownership.term())
             .orElse(directory.hasTombstone(ownership));
-    if (isOutdated || !host.side().contains(host.self()) || !host.side().mayAcknowledge()) {
+    SideScope side = scopeOf(ownership);
+    if (isOutdated || !side.contains(host.self()) || !side.isBacked()) {
       onNotOpened(id);
       sync.learn(ownership);
       return;
@@ -162,7 +175,13 @@ final class ShardLifecycle {
     directory.put(ownership);
     Shard shard =
         shards.addIfAbsent(
-            id, _ -> new Shard(ownership, host.type(ownership.type()).holdsAnswers(), host));
+            id,
+            _ ->
+                new Shard(
+                    ownership,
+                    host.type(ownership.type()).holdsAnswers(),
+                    placement.isExclusive(ownership.type()),
+                    host));
     if (!handovers.get().onOpened(id, Optional.of(shard))) {
       serve(shard, ownership);
     }
@@ -227,9 +246,12 @@ final class ShardLifecycle {
     review(shard.ownership().shard());
   }
 
-  /** Gives up all shards now, without waiting for their workers. */
-  void abandon(Ending ending) {
-    List.copyOf(shards.all()).forEach(shard -> lose(shard, ending));
+  /** Gives up shards now, without waiting for their workers. */
+  void abandon(Ending ending, boolean onlyExclusive) {
+    shards.all().stream()
+        .filter(it -> !onlyExclusive || it.isExclusive())
+        .toList()
+        .forEach(shard -> lose(shard, ending));
   }
 
   private void lose(Shard shard, Ending ending) {

@@ -11,8 +11,8 @@ public sealed interface ShardMessage extends ShardTraffic {
 
   record OfSide(SideMessage message) implements ShardMessage {}
 
-  /** The types that the sender can run. */
-  record Types(Set<String> aliases) implements ShardMessage {}
+  /** The types that the sender can run, and those of them that are exclusive. */
+  record Types(Set<String> aliases, Set<String> exclusive) implements ShardMessage {}
 
   /** The sender takes envelopes under these ownerships. */
   record Owns(List<Ownership> ownerships) implements ShardMessage {}

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -26,6 +27,7 @@ public final class ShardNode implements WorkingSide.Host {
 
   private record Keeping(Ownership ownership, Kept state, Runnable done) {}
 
+  private final Directory directory;
   private final Placement placement;
   private final Router router;
   private final ShardEnvironment host;
@@ -50,6 +52,7 @@ public final class ShardNode implements WorkingSide.Host {
       LocalShards shards,
       Router router,
       ShardEnvironment host) {
+    this.directory = directory;
     this.placement = placement;
     this.router = router;
     this.host = host;
@@ -57,11 +60,26 @@ public final class ShardNode implements WorkingSide.Host {
     unsaved = new StoreQueue(host.store());
     sync = new DirectorySync(directory, router, requests, shards, host, this::lifecycle);
     declared = new DeclaredShards(directory, sync, requests, host);
-    lifecycle = new ShardLifecycle(shards, directory, sync, requests, host, this::handovers);
+    lifecycle =
+        new ShardLifecycle(placement, shards, directory, sync, requests, host, this::handovers);
     handovers = new Handovers(placement, shards, sync, lifecycle, host);
     balancer = new ShardBalancer(placement, directory, shards, sync, lifecycle, handovers, host);
     // The messages of a node that is joining wait, even without a quorum.
-    router.refuseWhile(() -> host.side().cutOff().filter(_ -> !router.isPaused()));
+    router.refuseWhile(shard -> cutOff(shard).filter(_ -> !router.isPaused()));
+  }
+
+  /** The reason for refusing the envelopes of a shard. For any thread. */
+  public Optional<String> cutOff(ShardId shard) {
+    // No type is refused unless the exclusive ones are, so most calls need no lookup.
+    return host.side()
+        .scope(true)
+        .cutOff()
+        .flatMap(_ -> cutOff(directory.typeOf(shard).orElse("")));
+  }
+
+  /** The reason for refusing the workers of a type. For any thread. */
+  public Optional<String> cutOff(String type) {
+    return host.side().scope(placement.isExclusive(type)).cutOff();
   }
 
   private ShardLifecycle lifecycle() {
@@ -109,15 +127,15 @@ public final class ShardNode implements WorkingSide.Host {
   }
 
   /** Sets the types that this node can run. */
-  public void setTypes(Set<String> runnable) {
+  public void setTypes(ShardMessage.Types runnable) {
     balancer.onRings(placement.onTypes(self(), runnable));
-    sync.broadcast(new ShardMessage.Types(runnable));
+    sync.broadcast(runnable);
   }
 
   /** A node with the same store is linked, and may have missed anything. */
   public void onLinkUp(NodeId peer) {
     host.side().onLinkUp(peer);
-    var _ = host.send(peer, new ShardMessage.Types(placement.typesOf(self())));
+    var _ = host.send(peer, placement.announced(self()));
     sync.announceAllTo(peer);
     sync.readSoon();
   }
@@ -130,7 +148,7 @@ public final class ShardNode implements WorkingSide.Host {
 
   public void onMessage(NodeId from, ShardMessage message) {
     switch (message) {
-      case ShardMessage.Types(var aliases) -> balancer.onRings(placement.onTypes(from, aliases));
+      case ShardMessage.Types types -> balancer.onRings(placement.onTypes(from, types));
       case ShardMessage.Owns _, ShardMessage.Learned _ when !host.side().heeds(from) -> {}
       case ShardMessage.Offer offer when !host.side().heeds(from) -> {
         var _ = host.send(from, new ShardMessage.Declined(offer.ownership()));
@@ -228,15 +246,15 @@ public final class ShardNode implements WorkingSide.Host {
   }
 
   @Override
-  public void onSide(Set<NodeId> nodes) {
+  public void onSide(Set<NodeId> nodes, Set<NodeId> ofExclusive) {
     sync.readSoon();
-    var _ = placement.onSide(nodes);
+    var _ = placement.onSide(nodes, ofExclusive);
     balancer.onRings(true);
   }
 
   @Override
-  public void abandon(Ending ending) {
-    lifecycle.abandon(ending);
+  public void abandon(Ending ending, boolean onlyExclusive) {
+    lifecycle.abandon(ending, onlyExclusive);
   }
 
   @Override
@@ -245,7 +263,12 @@ public final class ShardNode implements WorkingSide.Host {
   }
 
   @Override
-  public boolean hasWorkers() {
-    return lifecycle.hasWorkers();
+  public boolean hasWorkers(boolean onlyExclusive) {
+    return lifecycle.hasWorkers(onlyExclusive);
+  }
+
+  @Override
+  public boolean hasEras(NodeId node) {
+    return host.hasEras(node);
   }
 }

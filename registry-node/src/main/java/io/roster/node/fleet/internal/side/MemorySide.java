@@ -4,9 +4,9 @@ import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
-import java.util.HashMap;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,47 +14,80 @@ import java.util.function.Supplier;
 
 /**
  * The side of a cluster with the memory store: the nodes that share its copies. The store splits
- * with the cluster, and each side works.
+ * with the cluster.
+ *
+ * <p>Exclusive types run only on the {@link MajoritySide}, and only while it has their newest
+ * states. The other types run on that side if there are voters, and otherwise on every side.
  */
-public sealed class MemorySide implements WorkingSide permits QuorumSide {
+public final class MemorySide implements WorkingSide {
 
-  final Host host;
-
-  /** What the peers that have a quorum in their options have said last. */
-  final Map<NodeId, SideMessage.Shares> heard = new HashMap<>();
-
+  private final Host host;
   private final Supplier<NodeTable.Side> ofStore;
+  private final MajoritySide majority;
+  private final Voters voters;
+  private final Scope mergeable;
+  private final Scope exclusive;
 
   /** The nodes of other sides whose announcements this one has dropped. */
   private final Set<NodeId> unheeded = ConcurrentHashMap.newKeySet();
 
-  private volatile Standing standing = Standing.JOINING;
-  private volatile Set<NodeId> nodes = Set.of();
   private long version;
   private boolean isAdmitted;
 
-  /** Set from leaving a side until this node works on the next. */
-  private boolean hasStaleHeaders;
-
   /** {@code ofStore} has the meaning of {@code MemoryPartitions.side}. */
-  public MemorySide(Host host, Supplier<NodeTable.Side> ofStore) {
+  public MemorySide(Host host, Supplier<NodeTable.Side> ofStore, MajoritySide majority) {
     this.host = host;
     this.ofStore = ofStore;
+    this.majority = majority;
+    voters = majority.voters;
+    mergeable = new Scope(false, voters.areConfigured());
+    exclusive = new Scope(true, true);
+  }
+
+  @Override
+  public SideScope scope(boolean isExclusive) {
+    return isExclusive ? exclusive : mergeable;
   }
 
   @Override
   public Set<NodeId> nodes() {
-    return nodes;
+    return mergeable.nodes;
   }
 
   @Override
   public Standing standing() {
-    return standing;
+    return mergeable.standing;
   }
 
   @Override
   public Optional<String> cutOff() {
-    return Optional.empty();
+    return mergeable.cutOff();
+  }
+
+  @Override
+  public String describeJoining() {
+    return mergeable.describeJoining();
+  }
+
+  @Override
+  public boolean mayRun() {
+    return mergeable.mayRun();
+  }
+
+  @Override
+  public boolean mayAcknowledge() {
+    return mergeable.mayAcknowledge();
+  }
+
+  @Override
+  public boolean mayOpen() {
+    return mergeable.mayOpen();
+  }
+
+  /** If any side has the quorum, it is among the failed members. */
+  @Override
+  public Optional<Set<NodeId>> redirect(Set<NodeId> failed) {
+    return failed.isEmpty() ? Optional.empty() : Optional.of(failed);
   }
 
   @Override
@@ -65,7 +98,7 @@ public sealed class MemorySide implements WorkingSide permits QuorumSide {
   /** Until the store has merged, the terms of another side mean nothing here. */
   @Override
   public boolean heeds(NodeId peer) {
-    Set<NodeId> own = nodes;
+    Set<NodeId> own = nodes();
     if (own.isEmpty() || own.contains(peer)) {
       return true;
     }
@@ -74,13 +107,13 @@ public sealed class MemorySide implements WorkingSide permits QuorumSide {
   }
 
   @Override
-  public boolean mayOpen() {
-    return standing == Standing.WORKING;
+  public void admit() {
+    isAdmitted = true;
   }
 
   @Override
-  public void admit() {
-    isAdmitted = true;
+  public void onLinkUp(NodeId peer) {
+    majority.onLinkUp(peer);
   }
 
   @Override
@@ -91,7 +124,7 @@ public sealed class MemorySide implements WorkingSide permits QuorumSide {
   @Override
   public void onMessage(NodeId from, SideMessage message) {
     if (message instanceof SideMessage.Shares shares) {
-      heard.put(from, shares);
+      majority.onShares(from, shares);
     }
   }
 
@@ -100,46 +133,143 @@ public sealed class MemorySide implements WorkingSide permits QuorumSide {
     NodeTable.Side now = ofStore.get();
     if (now.version() != version) {
       version = now.version();
-      leave(Ending.REPLACED);
+      majority.endSpell();
+      mergeable.leave(Ending.REPLACED);
     }
     Set<NodeId> sharing = isAdmitted ? now.nodes() : Set.of();
-    heard.keySet().removeIf(peer -> !sharing.contains(peer) && !host.peers().contains(peer));
-    Set<NodeId> next = select(sharing);
-    if (!next.equals(nodes)) {
-      nodes = next;
-      host.onSide(next);
+    majority.update(sharing);
+    boolean hasChanged = mergeable.select(sharing);
+    if (exclusive.select(sharing) || hasChanged) {
+      host.onSide(mergeable.nodes, exclusive.nodes);
     }
-    enter(contains(host.self()) ? Standing.WORKING : Standing.JOINING);
-    if (hasStaleHeaders && standing == Standing.WORKING) {
-      hasStaleHeaders = false;
-      host.readAgain();
-      unheeded.addAll(host.peers()); // its copies may have changed their shards
-    }
+    mergeable.enter();
+    exclusive.enter();
+    majority.tellPeers();
     for (NodeId peer : List.copyOf(unheeded)) {
-      if ((next.isEmpty() || next.contains(peer)) && unheeded.remove(peer)) {
+      if ((nodes().isEmpty() || contains(peer)) && unheeded.remove(peer)) {
         host.askToResend(peer);
       }
     }
   }
 
-  /** Those among the nodes of the store that run the workers. */
-  Set<NodeId> select(Set<NodeId> sharing) {
-    return Set.copyOf(Sets.filter(sharing, it -> isReady(it, true)));
-  }
+  private final class Scope implements SideScope {
+    private final boolean isExclusive;
+    private final boolean needsMajority;
+    private volatile Standing standing = Standing.JOINING;
+    private volatile Set<NodeId> nodes = Set.of();
+    private boolean mayWork;
 
-  /** Runs in each tick. */
-  void enter(Standing next) {
-    standing = next;
-  }
+    /** Set from leaving a side until this node works on the next. */
+    private boolean hasStaleHeaders;
 
-  final void leave(Ending ending) {
-    hasStaleHeaders = true;
-    host.abandon(ending);
-  }
+    Scope(boolean isExclusive, boolean needsMajority) {
+      this.isExclusive = isExclusive;
+      this.needsMajority = needsMajority;
+    }
 
-  /** A node without a quorum in its options says nothing. */
-  final boolean isReady(NodeId peer, boolean ifSilent) {
-    SideMessage.Shares last = heard.get(peer);
-    return last == null ? ifSilent : last.isReady();
+    @Override
+    public Set<NodeId> nodes() {
+      return nodes;
+    }
+
+    @Override
+    public Standing standing() {
+      return standing;
+    }
+
+    @Override
+    public Optional<String> cutOff() {
+      // Users learn of a new lease before this node's thread does.
+      return standing == Standing.OUTSIDE ? refusal() : Optional.empty();
+    }
+
+    private Optional<String> refusal() {
+      return majority
+          .refusal()
+          .filter(_ -> needsMajority)
+          .or(() -> majority.doubt().filter(_ -> isExclusive));
+    }
+
+    @Override
+    public String describeJoining() {
+      if (!needsMajority) {
+        return SideScope.super.describeJoining();
+      }
+      return "does not share the store with a majority of the "
+          + (voters.areConfigured() ? "voters" : "nodes");
+    }
+
+    @Override
+    public boolean mayRun() {
+      return !needsMajority || voters.isHeld();
+    }
+
+    /**
+     * Once the store has dropped the other side, writes succeed without it. It holds back those of
+     * exclusive types itself.
+     */
+    @Override
+    public boolean mayAcknowledge() {
+      return mayRun() && (isExclusive || !needsMajority || voters.isMajority(majority.holders()));
+    }
+
+    @Override
+    public boolean mayOpen() {
+      return standing == Standing.WORKING;
+    }
+
+    @Override
+    public boolean isBacked() {
+      return !needsMajority || majority.backs(majority.holders());
+    }
+
+    @Override
+    public boolean mayClaim() {
+      return !needsMajority || (!majority.awaitsOutsiders() && isBacked());
+    }
+
+    @Override
+    public boolean awaits(NodeId lost) {
+      return needsMajority && !contains(lost) && majority.mayRunWorkers(lost);
+    }
+
+    /** By then, a worker that has lost the quorum has been killed. */
+    @Override
+    public Duration exitWait() {
+      return needsMajority ? TenureTiming.GRACE.multipliedBy(2) : Duration.ZERO;
+    }
+
+    /** Returns whether the working nodes have changed. */
+    boolean select(Set<NodeId> sharing) {
+      mayWork =
+          !needsMajority || (majority.isInSpell() && (!isExclusive || majority.hasNewestStates()));
+      Set<NodeId> before = nodes;
+      Set<NodeId> able =
+          Sets.filter(sharing, isExclusive ? majority::runsAll : majority::runsMergeable);
+      nodes = mayWork ? Set.copyOf(able) : Set.of();
+      return !nodes.equals(before);
+    }
+
+    /** With a lease but no majority in its store, a node holds messages: it may be merging. */
+    void enter() {
+      if (contains(host.self())) {
+        standing = Standing.WORKING;
+      } else {
+        standing = refusal().isPresent() ? Standing.OUTSIDE : Standing.JOINING;
+      }
+      if (!mayWork) {
+        leave(Ending.QUORUM_LOST);
+      } else if (hasStaleHeaders && standing == Standing.WORKING) {
+        hasStaleHeaders = false;
+        host.readAgain();
+        unheeded.addAll(host.peers()); // its copies may have changed their shards
+      }
+    }
+
+    /** The mergeable types leave only for a cause that ends the exclusive ones too. */
+    void leave(Ending ending) {
+      hasStaleHeaders = true;
+      host.abandon(ending, isExclusive);
+    }
   }
 }

@@ -7,12 +7,13 @@ public sealed interface SideMessage {
   record Beats(long count) implements SideMessage {}
 
   /**
-   * Sent only with a quorum and the memory store.
+   * Sent only with the memory store.
    *
    * @param isReady whether the sender has a lease, and has joined its copies into the receiver's
-   * @param mayRunWorkers false if its workers have stopped
+   * @param mayRunWorkers false if its workers that need the lease have stopped
+   * @param hasVoters false if the lease is from the majority list
    */
-  record Shares(boolean isReady, boolean mayRunWorkers) implements SideMessage {}
+  record Shares(boolean isReady, boolean mayRunWorkers, boolean hasVoters) implements SideMessage {}
 
   /** The sender has stored another working side. */
   record SideChanged() implements SideMessage {}

@@ -5,6 +5,6 @@ public enum Standing {
   /** Not yet, or not again yet. */
   JOINING,
   WORKING,
-  /** Another side of a split works, or this one has no quorum. This node refuses all envelopes. */
+  /** Another side of a split works, or this one has no quorum. This node refuses envelopes. */
   OUTSIDE
 }

@@ -2,15 +2,15 @@ package io.roster.node.fleet.internal.side;
 
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.activation.Ending;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * The nodes that may run workers, as one node sees them. A node chooses {@link DatabaseSide},
- * {@link MemorySide} or {@link QuorumSide} at its start.
+ * The nodes that may run workers, as one node sees them. A node chooses {@link DatabaseSide} or
+ * {@link MemorySide} at its start. As a {@link SideScope}, it is that of the types that are not
+ * exclusive.
  */
-public interface WorkingSide {
+public interface WorkingSide extends SideScope {
 
   /** What a side needs of its node. Nothing blocks. */
   interface Host {
@@ -27,34 +27,35 @@ public interface WorkingSide {
     void askToResend(NodeId peer);
 
     /** The working nodes have changed. */
-    void onSide(Set<NodeId> nodes);
+    void onSide(Set<NodeId> nodes, Set<NodeId> ofExclusive);
 
-    /** Gives up all shards without waiting for their workers. */
-    void abandon(Ending ending);
+    default void onSide(Set<NodeId> nodes) {
+      onSide(nodes, nodes);
+    }
+
+    /** Gives up shards without waiting for their workers. */
+    void abandon(Ending ending, boolean onlyExclusive);
+
+    default void abandon(Ending ending) {
+      abandon(ending, false);
+    }
 
     /** Opens nothing until it has read all headers again. */
     void readAgain();
 
     /** Whether workers may run here, also in shards that are lost. */
-    boolean hasWorkers();
+    boolean hasWorkers(boolean onlyExclusive);
+
+    /** Whether that node is known to have {@code ClusterFeature.STORE_ERAS}. For any thread. */
+    boolean hasEras(NodeId node);
   }
 
-  // Which nodes work? For any thread.
-
-  Set<NodeId> nodes();
-
-  Standing standing();
-
-  default boolean contains(NodeId node) {
-    return nodes().contains(node);
-  }
-
-  /** The reason for refusals, while another side of a split works. */
-  Optional<String> cutOff();
-
-  /** Why this node knows no working node yet, as the rest of a sentence about it. */
-  default String describeJoining() {
-    return "is joining the store";
+  /**
+   * Where the exclusive types run, or the others. A type is exclusive if it has a state that cannot
+   * be merged. For any thread.
+   */
+  default SideScope scope(boolean isExclusive) {
+    return this;
   }
 
   /**
@@ -67,18 +68,6 @@ public interface WorkingSide {
   /** Whether the store may have nodes that are alive and no members. */
   default boolean hasStrangers() {
     return false;
-  }
-
-  // May a worker continue? For any thread, and ahead of the standing.
-
-  /** Whether a handler may begin. */
-  default boolean mayRun() {
-    return true;
-  }
-
-  /** Whether a write that has succeeded may be acknowledged. */
-  default boolean mayAcknowledge() {
-    return true;
   }
 
   /** Whether writes would only wait. */
@@ -94,23 +83,7 @@ public interface WorkingSide {
   /** Whether to believe what a node announces. If not, it is asked to repeat that later. */
   boolean heeds(NodeId peer);
 
-  // May a shard be opened? For the node's thread, like the inputs.
-
-  boolean mayOpen();
-
-  /** Whether another node has left the side, and its shards cannot be opened yet. */
-  default boolean awaits(NodeId owner) {
-    return false;
-  }
-
-  /**
-   * How long the workers of a lost shard keep this node from opening it again, unless they exit.
-   */
-  default Duration exitWait() {
-    return Duration.ZERO;
-  }
-
-  // Inputs
+  // Inputs, on the node's thread
 
   /** Nothing is opened before this, because the cluster may have another store. */
   void admit();

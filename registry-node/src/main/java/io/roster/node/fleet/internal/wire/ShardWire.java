@@ -82,14 +82,21 @@ public final class ShardWire {
           frame.getStoreCommandBuilder().setId(id).setPartition(partition).setValue(command);
       case GuestMessage.Outcome(long id, var outcome) ->
           frame.getStoreOutcomeBuilder().setId(id).setValue(outcome);
-      case ShardMessage.Types(var aliases) ->
-          frame.getTypesBuilder().addAllAliases(new TreeSet<>(aliases));
+      case ShardMessage.Types(var aliases, var exclusive) ->
+          frame
+              .getTypesBuilder()
+              .addAllAliases(new TreeSet<>(aliases))
+              .addAllExclusive(new TreeSet<>(exclusive));
       case ShardMessage.Owns(var ownerships) -> frame.setOwns(write(ownerships));
       case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
       case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
       case ShardMessage.OfSide(SideMessage.Beats(long count)) -> frame.setBeats(count);
-      case ShardMessage.OfSide(SideMessage.Shares(boolean isReady, boolean mayRunWorkers)) ->
-          frame.getSharesBuilder().setReady(isReady).setMayRunWorkers(mayRunWorkers);
+      case ShardMessage.OfSide(SideMessage.Shares shares) ->
+          frame
+              .getSharesBuilder()
+              .setReady(shares.isReady())
+              .setMayRunWorkers(shares.mayRunWorkers())
+              .setWithoutVoters(!shares.hasVoters());
       case ShardMessage.Resend() -> frame.setResend(true);
       case ShardMessage.OfSide(SideMessage.SideChanged()) -> frame.setSideChanged(true);
       case ShardMessage.Offer(Ownership ownership, var workers) ->
@@ -158,7 +165,10 @@ public final class ShardWire {
       case STORE_OUTCOME ->
           new GuestMessage.Outcome(
               frame.getStoreOutcome().getId(), frame.getStoreOutcome().getValue());
-      case TYPES -> new ShardMessage.Types(Set.copyOf(frame.getTypes().getAliasesList()));
+      case TYPES ->
+          new ShardMessage.Types(
+              Set.copyOf(frame.getTypes().getAliasesList()),
+              Set.copyOf(frame.getTypes().getExclusiveList()));
       case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
       case GONE -> new ShardMessage.Gone(read(frame.getGone(), false));
@@ -166,7 +176,9 @@ public final class ShardWire {
       case SHARES ->
           new ShardMessage.OfSide(
               new SideMessage.Shares(
-                  frame.getShares().getReady(), frame.getShares().getMayRunWorkers()));
+                  frame.getShares().getReady(),
+                  frame.getShares().getMayRunWorkers(),
+                  !frame.getShares().getWithoutVoters()));
       case RESEND -> new ShardMessage.Resend();
       case SIDE_CHANGED -> new ShardMessage.OfSide(new SideMessage.SideChanged());
       case OFFER -> {

@@ -1,13 +1,18 @@
 package io.roster.node.hazelcast.internal.workers;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.MessageLite;
+import com.hazelcast.cluster.Address;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.spi.impl.operationservice.BackupAwareOperation;
 import com.hazelcast.spi.impl.operationservice.BackupOperation;
+import com.hazelcast.spi.impl.operationservice.CallStatus;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import io.roster.node.fleet.internal.memory.Eras;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.PartitionCopy;
+import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.hazelcast.internal.TypeIds;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryCommands;
@@ -16,6 +21,7 @@ import io.roster.proto.memory.wire.MemoryFacts;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcomes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What members send each other about the copies of a {@link CopyService}. */
@@ -53,7 +59,14 @@ public final class CopyOperations {
   /** Runs on the primary copy, and returns {@link Outcomes}. */
   public static final class Commands extends OnCopy implements BackupAwareOperation {
 
+    private static final MemoryOutcome NO_BACKUP =
+        MemoryOutcome.newBuilder()
+            .setResult(MemoryOutcome.Result.UNKNOWN)
+            .setDetail("a copy does not reply")
+            .build();
+
     private List<MemoryCommand> commands;
+    private boolean sendsOwnBackup;
     private PartitionCopy.Executed executed = new PartitionCopy.Executed(List.of(), List.of());
 
     public Commands(List<MemoryCommand> commands) {
@@ -66,27 +79,91 @@ public final class CopyOperations {
       executed = copies().copy(getPartitionId()).execute(commands, nowMicros);
     }
 
+    /**
+     * After the loss of the second copy, a cluster of two sends no backups to the third until it
+     * has moved up. That copy would fall behind, and could then be promoted.
+     */
+    @Override
+    public CallStatus call() {
+      run();
+      if (!changesCopies() || hasCopy(1) || !hasCopy(2)) {
+        return CallStatus.RESPONSE;
+      }
+      sendsOwnBackup = true;
+      var _ =
+          getNodeEngine()
+              .getOperationService()
+              .createInvocationBuilder(CopyService.NAME, getBackupOperation(), getPartitionId())
+              .setReplicaIndex(2)
+              .setTryCount(1)
+              .setAsync()
+              .invoke()
+              .whenCompleteAsync(
+                  (_, failure) -> sendResponse(outcomes(failure != null)), Runnable::run);
+      return CallStatus.VOID;
+    }
+
+    private boolean hasCopy(int replica) {
+      var engine = getNodeEngine();
+      Address at =
+          engine
+              .getPartitionService()
+              .getPartition(getPartitionId(), false)
+              .getReplicaAddress(replica);
+      return at != null && engine.getClusterService().getMember(at) != null;
+    }
+
     @Override
     public Object getResponse() {
-      return new Outcomes(executed.outcomes());
+      return outcomes(false);
+    }
+
+    /** The caller may not know yet that a member was dropped, and so has got no backup. */
+    private Outcomes outcomes(boolean hasFailed) {
+      boolean isBetweenEras =
+          commands.stream().anyMatch(Commands::isExclusive)
+              && copies().copy(getPartitionId()).hasLostMember(members());
+      var all = new ArrayList<>(executed.outcomes());
+      for (int i = 0; i < all.size(); i++) {
+        if (hasFailed) {
+          all.set(i, NO_BACKUP);
+        } else if (isBetweenEras && isExclusive(commands.get(i))) {
+          all.set(i, Eras.withheld(MemoryOutcome.Result.UNKNOWN));
+        }
+      }
+      return new Outcomes(all);
+    }
+
+    private static boolean isExclusive(MemoryCommand command) {
+      return command.getValue().getEra() != 0;
+    }
+
+    private List<String> members() {
+      return getNodeEngine().getClusterService().getMembers().stream()
+          .map(it -> Strings.nullToEmpty(it.getAttribute(MemberAttributes.NODE)))
+          .toList();
+    }
+
+    @Override
+    public boolean shouldBackup() {
+      return changesCopies() && !sendsOwnBackup;
     }
 
     /** A primary that was replaced gets no answer from its backup, and so confirms no ownership. */
-    @Override
-    public boolean shouldBackup() {
+    private boolean changesCopies() {
       return !executed.facts().isEmpty()
           || commands.stream().anyMatch(it -> it.getKind() == MemoryCommand.Kind.CONFIRM);
     }
 
-    /** Two synchronous backups would stop every write when one node is slow. */
+    /** Any copy may be the one that is left, so each must have a confirmed write. */
     @Override
     public int getSyncBackupCount() {
-      return 1;
+      return MemoryPartitions.COPIES - 1;
     }
 
     @Override
     public int getAsyncBackupCount() {
-      return MemoryPartitions.COPIES - 2;
+      return 0;
     }
 
     @Override

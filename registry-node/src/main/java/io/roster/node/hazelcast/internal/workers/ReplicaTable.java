@@ -40,9 +40,9 @@ public record ReplicaTable(Node node) {
         .min(Integer::compare);
   }
 
-  /** For each partition, the node ids of its owner and its synchronous backup. */
+  /** For each partition, the node ids of the members with a copy. */
   public List<Set<String>> holders() {
-    return replicasByPartition(2)
+    return replicasByPartition(MemoryPartitions.COPIES)
         .map(
             it ->
                 it.stream()

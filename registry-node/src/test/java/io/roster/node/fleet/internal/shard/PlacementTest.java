@@ -24,7 +24,7 @@ final class PlacementTest {
 
   @BeforeEach
   void startA() {
-    placement.onSide(Set.of(A, B, C));
+    setSide(Set.of(A, B, C));
     join(A, ROOM);
   }
 
@@ -78,10 +78,10 @@ final class PlacementTest {
   void a_node_has_shards_only_while_it_is_on_the_working_side() {
     join(B, ROOM);
 
-    placement.onSide(Set.of(A));
+    setSide(Set.of(A));
     assertThat(places()).containsExactly(A);
 
-    placement.onSide(Set.of(A, B));
+    setSide(Set.of(A, B));
     assertThat(places()).containsExactlyInAnyOrder(A, B);
   }
 
@@ -90,20 +90,20 @@ final class PlacementTest {
     join(B, ROOM);
     var restarted = new NodeId(B.name(), 2);
     placement.onDown(B);
-    placement.onSide(Set.of(A, restarted));
+    setSide(Set.of(A, restarted));
 
     placement.onUp(up(restarted));
     assertThat(places()).containsExactly(A);
     assertThat(placement.isComplete()).isFalse();
 
-    placement.onTypes(restarted, ROOM);
+    placement.onTypes(restarted, new ShardMessage.Types(ROOM, Set.of()));
     assertThat(places()).containsExactlyInAnyOrder(A, restarted);
     assertThat(placement.isComplete()).isTrue();
   }
 
   @Test
   void types_that_arrive_before_gossip_reports_their_node_are_kept() {
-    placement.onTypes(B, ROOM);
+    placement.onTypes(B, new ShardMessage.Types(ROOM, Set.of()));
 
     placement.onUp(up(B));
 
@@ -123,7 +123,7 @@ final class PlacementTest {
 
   private void join(NodeId node, Set<String> types) {
     placement.onUp(up(node));
-    placement.onTypes(node, types);
+    placement.onTypes(node, new ShardMessage.Types(types, Set.of()));
   }
 
   private static Placement.Node up(NodeId node) {
@@ -135,5 +135,9 @@ final class PlacementTest {
         .mapToObj(i -> placement.place("room", new ShardId("room", i)))
         .flatMap(Optional::stream)
         .collect(Collectors.toSet());
+  }
+
+  private void setSide(Set<NodeId> nodes) {
+    placement.onSide(nodes, nodes);
   }
 }

@@ -14,7 +14,9 @@ import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.memory.StoreUser;
+import io.roster.node.fleet.internal.side.MajoritySide;
 import io.roster.node.fleet.internal.side.MemorySide;
+import io.roster.node.fleet.internal.side.Voters;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
@@ -37,6 +39,8 @@ class SickPaceTest {
   private static final NodeId PEER = new NodeId(new NodeName("b"), 1);
   private static final int SHARDS = 32;
 
+  private static final ShardMessage.Types CARTS = new ShardMessage.Types(Set.of("cart"), Set.of());
+
   private final WorkerStore rows = StoreUser.on("a", new LocalPartitions()).store;
   private final LocalShards shards = new LocalShards();
   private final Ports ports = new Ports();
@@ -48,18 +52,21 @@ class SickPaceTest {
           new Router(SICK, shards, ports),
           ports);
   private final WorkingSide side =
-      new MemorySide(node, () -> new NodeTable.Side(0, Set.of(SICK, PEER)));
+      new MemorySide(
+          node,
+          () -> new NodeTable.Side(0, Set.of(SICK, PEER)),
+          new MajoritySide(node, new Outvoted(), Set::of));
   private long millis;
   private int offers;
 
   @BeforeEach
   void ownAllShardsAndFallSick() {
     side.admit();
-    node.setTypes(Set.of("cart"));
+    node.setTypes(CARTS);
     node.onUp(new Placement.Node(SICK, 1, false, false));
     run(200);
     assertThat(shards.all()).hasSize(SHARDS);
-    node.onMessage(PEER, new ShardMessage.Types(Set.of("cart")));
+    node.onMessage(PEER, CARTS);
     node.onUp(new Placement.Node(PEER, 1, false, true));
     node.onAside(Set.of(SICK.name()));
   }
@@ -146,6 +153,39 @@ class SickPaceTest {
     for (long left = duration; left > 0; left -= 50) {
       millis += 50;
       var _ = node.tick();
+    }
+  }
+
+  /** Carts can be merged, so they need no majority. */
+  private record Outvoted() implements Voters {
+    @Override
+    public boolean areConfigured() {
+      return false;
+    }
+
+    @Override
+    public boolean isHeld() {
+      return false;
+    }
+
+    @Override
+    public Optional<String> refusal() {
+      return Optional.of("outvoted");
+    }
+
+    @Override
+    public boolean isMajority(Set<NodeId> nodes) {
+      return false;
+    }
+
+    @Override
+    public Set<NodeId> otherHolders() {
+      return Set.of();
+    }
+
+    @Override
+    public boolean mayHoldQuorum(NodeId other) {
+      return true;
     }
   }
 

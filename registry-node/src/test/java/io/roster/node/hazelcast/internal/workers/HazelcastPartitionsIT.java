@@ -13,6 +13,7 @@ import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastMembers;
 import io.roster.node.hazelcast.MemberFaults;
+import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.names.HazelcastNameStoreIT;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The memory store on real Hazelcast members, with fake gossip. */
 @Timeout(300)
@@ -112,16 +116,7 @@ class HazelcastPartitionsIT {
         List.of(
             a.user.change(id(1), Change.Kind.CONFIRM, ""),
             a.user.change(id(1), Change.Kind.PUT, "two"));
-    var partitions = HazelcastMembers.memberOf("a#1").getPartitionService();
-    String key =
-        Stream.iterate(0, i -> i + 1)
-            .map(String::valueOf)
-            .filter(
-                it ->
-                    partitions.getPartition(it).getPartitionId()
-                        == Keys.partition(StoreUser.shardOf(id(1))))
-            .findFirst()
-            .orElseThrow();
+    String key = keyOf(id(1));
     var released = new CountDownLatch(1);
     try {
       HazelcastMembers.blockBackups(key, released);
@@ -134,6 +129,63 @@ class HazelcastPartitionsIT {
     }
 
     assertThat(a.user.commit(changes.getLast().repeated())).isEqualTo(Change.Result.COMMITTED);
+  }
+
+  /** A key of Hazelcast in the partition of this id. */
+  private static String keyOf(ProcessName id) {
+    var partitions = HazelcastMembers.memberOf("a#1").getPartitionService();
+    int partition = Keys.partition(StoreUser.shardOf(id));
+    return Stream.iterate(0, i -> i + 1)
+        .map(String::valueOf)
+        .filter(it -> partitions.getPartition(it).getPartitionId() == partition)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** The node id of the member with that copy of an id, as node a sees it. */
+  private static String holder(ProcessName id, int replica) {
+    var a = new HazelcastInternals(HazelcastMembers.memberOf("a#1"));
+    var partition =
+        a.node().getPartitionService().getPartition(Keys.partition(StoreUser.shardOf(id)));
+    return Optional.ofNullable(partition.getReplicaAddress(replica)).flatMap(a::nodeAt).orElse("");
+  }
+
+  /** Without migrations, the third copy stays in its place when the second is gone. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void no_write_is_confirmed_before_the_third_copy_has_it(boolean isSecondGone) throws IOException {
+    Peer a = start("a");
+    start("b");
+    Peer c = start("c");
+    awaitCopies();
+    ProcessName id =
+        IDS.stream()
+            .filter(it -> holder(it, 0).equals("a#1") && holder(it, 1).equals("c#1"))
+            .findFirst()
+            .orElseThrow();
+    a.user.write(id, "one");
+    if (isSecondGone) {
+      HazelcastMembers.holdMigrations("a#1");
+      crash(c);
+      awaitSide(peers);
+    }
+    Change change = a.user.change(id, Change.Kind.PUT, "two");
+    assertThat(holder(id, 2)).isEqualTo("b#1");
+
+    var released = new CountDownLatch(1);
+    try {
+      HazelcastMembers.blockBackups(List.of(HazelcastMembers.memberOf("b#1")), keyOf(id), released);
+      assertThatThrownBy(() -> a.user.store.commit(List.of(change)))
+          .isInstanceOf(StoreException.class);
+    } finally {
+      released.countDown();
+    }
+
+    assertThat(a.user.commit(change.repeated())).isEqualTo(Change.Result.COMMITTED);
+    Peer b = peers.get(1);
+    List.copyOf(peers).stream().filter(it -> !it.equals(b)).forEach(this::crash);
+    awaitSide(peers);
+    assertThat(b.user.read(id)).containsExactly("two");
   }
 
   /** The second time, the smaller side cannot merge, and restarts its member. */

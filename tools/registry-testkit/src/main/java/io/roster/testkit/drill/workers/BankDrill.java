@@ -1,6 +1,5 @@
 package io.roster.testkit.drill.workers;
 
-import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import io.roster.testkit.bank.AccountBook;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -28,10 +26,6 @@ import java.util.stream.IntStream;
  * have run</i> counts as {@code unknown}, and may be applied once or not at all.
  */
 public final class BankDrill {
-  /** In memory, these can give an account two histories, or lose its last writes. */
-  private static final Set<WorkerFault> BEYOND_MEMORY =
-      Set.of(WorkerFault.SPLIT, WorkerFault.LINK, WorkerFault.DRAIN_KILL);
-
   private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(1);
   private static final Poll POLL = Poll.everyMillis(200);
 
@@ -51,23 +45,6 @@ public final class BankDrill {
     this.cluster = cluster;
     this.nemesis = nemesis;
     this.progress = progress;
-  }
-
-  /** The faults that are possible with a store, and under which it promises exactly once. */
-  public static List<WorkerFault> possibleFaults(StoreChoice store) {
-    return store.possibleFaults().stream()
-        .filter(fault -> store.isDatabase() || !BEYOND_MEMORY.contains(fault))
-        .toList();
-  }
-
-  /** Throws {@link IllegalArgumentException} for a fault that the store need not survive. */
-  public static void requirePossible(WorkerDrillOptions options) {
-    for (var fault : options.faults()) {
-      checkArgument(
-          possibleFaults(options.store()).contains(fault),
-          "the fault %s needs a SQL store: the memory store does not promise exactly once under it",
-          fault);
-    }
   }
 
   /**

@@ -25,6 +25,9 @@ final class Nemesis {
   /** The longest time from the start of a drain to the kill of its target. */
   private static final Duration DRAIN_MAX = Duration.ofMillis(500);
 
+  /** In memory, fewer nodes can lose their majority if one leaves and another is killed. */
+  private static final int DRAIN_KILL_NODES = 4;
+
   private final WorkerCluster cluster;
   private final DrillDatabase database;
   private final WorkerDrillOptions options;
@@ -159,6 +162,13 @@ final class Nemesis {
     step(Kind.LEAVE, "n%d leaves".formatted(leaver));
     var leaving = cluster.leave(leaver);
     Thread.sleep(between(Duration.ZERO, DRAIN_MAX));
+    if (options.nodes() < DRAIN_KILL_NODES && database.url().isEmpty()) {
+      awaitExit(leaver, leaving);
+      replace(List.of(leaver));
+      kill(victim);
+      replace(List.of(victim));
+      return;
+    }
     kill(victim);
     awaitExit(leaver, leaving);
     replace(List.of(leaver, victim));

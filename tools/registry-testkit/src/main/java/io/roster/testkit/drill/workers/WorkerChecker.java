@@ -1,10 +1,12 @@
 package io.roster.testkit.drill.workers;
 
 import com.google.common.collect.Iterables;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.testkit.drill.workers.WorkerVerdict.Found;
 import io.roster.testkit.drill.workers.WorkerVerdict.Period;
 import io.roster.testkit.drill.workers.WorkerVerdict.Reads;
 import io.roster.testkit.journal.Entries;
+import io.roster.testkit.journal.JournalModule;
 import io.roster.testkit.journal.WriteResult;
 import io.roster.testkit.journal.WriterEntries;
 import java.time.Duration;
@@ -14,21 +16,24 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * Checks that every acknowledged write is in its journal once and in order, that no read was stale,
  * that no refused attempt has run, and that no reply was late. During a rolling restart, no attempt
- * may fail. With a database, each journal must have one history. It uses only the recorded history.
+ * may fail. No state may be kept. It uses only the recorded history.
  *
- * <p>On the memory store both sides of a split continue, so after a {@code split} or {@code link}
- * stale reads are only counted, and a write may end up in a merged or kept state. On a SQL store,
- * either fails the drill.
+ * <p>On the memory store, a journal with a merge continues on both sides of a split. So after a
+ * {@code split} or {@code link}, its stale reads are only counted. The others wait for a lease
+ * after a failure, and have one history.
  */
 public final class WorkerChecker {
 
   private static final int EXAMPLES = 5;
+  private static final Set<Step.Kind> ORDERLY =
+      Set.of(Step.Kind.JOIN, Step.Kind.LEAVE, Step.Kind.ROLLING);
 
   /** One writer's part of one journal. */
   private record Part(String journal, String writer) {}
@@ -75,7 +80,7 @@ public final class WorkerChecker {
     int notAliveOnce = checkProcesses();
     var reads = checkReads();
     long refusedButRun = checkRefusals();
-    if (history.hasDatabase() && history.kept().conflicts() > 0) {
+    if (history.kept().conflicts() > 0) {
       complaints.add("%d conflicting states were kept".formatted(history.kept().conflicts()));
     }
     if (acknowledged.isEmpty()) {
@@ -110,7 +115,8 @@ public final class WorkerChecker {
       var kind = kindOf(written);
       var tally = tally(kind);
       tally.longestNanos = Math.max(tally.longestNanos, written.nanos());
-      if (written.nanos() > kind.allowedNanos() || !written.isAcknowledged()) {
+      if (written.nanos() - leaseNanos(written, kind) > kind.allowedNanos()
+          || !written.isAcknowledged()) {
         tally.late++;
         late.add(describe(written, kind));
       }
@@ -126,7 +132,7 @@ public final class WorkerChecker {
         long before = missing.getOrDefault(part, 0L);
         tally.missing += Math.max(0, now - before);
         missing.put(part, now);
-        if (now > 0 && history.hasDatabase()) {
+        if (now > 0 && hasOneHistory(part.journal())) {
           incomplete.add(
               "%s lacked %d of %s (%s)".formatted(part.journal(), now, part.writer(), kind));
         }
@@ -138,9 +144,29 @@ public final class WorkerChecker {
     report(complaints, "replies that lacked acknowledged writes", incomplete);
   }
 
-  /** With a database, a client on the smaller side may have to wait until the split ends. */
+  private boolean hasOneHistory(String journal) {
+    return history.hasDatabase() || needsMajority(journal);
+  }
+
+  private boolean needsMajority(String journal) {
+    return !history.hasDatabase() && JournalModule.isExclusive(journal);
+  }
+
+  /** The time that a journal may wait for the lease of a failed node. */
+  private long leaseNanos(WriteResult written, Step.Kind kind) {
+    return needsMajority(written.journal()) && !ORDERLY.contains(kind)
+        ? TenureTiming.EXPIRY.toNanos()
+        : 0;
+  }
+
+  /**
+   * A client on a side that does not work has to wait until the split ends. With a database that is
+   * the smaller side, but either side can have the majority of the list.
+   */
   private WriteResult withoutTimeOnSmallerSide(WriteResult written) {
-    if (!history.hasDatabase() || !written.writer().equals(WorkerHistory.SMALLER_SIDE_CLIENT)) {
+    boolean isOutside =
+        history.hasDatabase() && written.writer().equals(WorkerHistory.SMALLER_SIDE_CLIENT);
+    if (!isOutside && !needsMajority(written.journal())) {
       return written;
     }
     return steps.subMap(written.beganNanos(), true, written.endedNanos(), true).values().stream()
@@ -173,15 +199,11 @@ public final class WorkerChecker {
 
   private Found checkJournals() {
     var held = byPart(history.held().stream());
-    var heldOrKept =
-        history.hasDatabase()
-            ? held
-            : byPart(Stream.concat(history.held().stream(), history.kept().held().stream()));
     var lost = new ArrayList<String>();
     long sum = 0;
     for (var entry : acknowledged.entrySet()) {
       var part = entry.getKey();
-      long missing = heldOrKept.getOrDefault(part, Entries.NONE).missing(entry.getValue());
+      long missing = held.getOrDefault(part, Entries.NONE).missing(entry.getValue());
       if (missing > 0) {
         sum += missing;
         lost.add("%s lost %d of %s".formatted(part.journal(), missing, part.writer()));
@@ -199,12 +221,11 @@ public final class WorkerChecker {
     return new Found(sum, duplicated, outOfOrder);
   }
 
-  /** After a cut, the memory store can have two histories, and one of them may only be kept. */
+  /** After a cut, a journal with a merge can have two histories in memory. */
   private Reads checkReads() {
     long strictUntilNanos =
         history.steps().stream()
             .filter(step -> step.kind() == Step.Kind.SPLIT || step.kind() == Step.Kind.LINK)
-            .filter(_ -> !history.hasDatabase())
             .mapToLong(Step::atNanos)
             .min()
             .orElse(Long.MAX_VALUE);
@@ -213,7 +234,9 @@ public final class WorkerChecker {
         complaints,
         "stale reads",
         stale.stream()
-            .filter(it -> it.read().endedNanos() < strictUntilNanos)
+            .filter(
+                it ->
+                    hasOneHistory(it.read().journal()) || it.read().endedNanos() < strictUntilNanos)
             .map(it -> "%s (%s)".formatted(it.why(), kindAt(it.read().endedNanos())))
             .toList());
     return new Reads(history.reads().size(), stale.size());

@@ -28,6 +28,9 @@ class WorkerCheckerTest {
   private static final String ADA = "ada";
   private static final String BOB = "bob";
 
+  /** Unlike "j", it has no merge. */
+  private static final String EXCLUSIVE = "k";
+
   /* Three writes of each writer, of 10 ms each, then a kill at 1 s. Times are in milliseconds. */
   private final List<Step> steps =
       new ArrayList<>(List.of(step(Kind.WARM_UP, 0), step(Kind.KILL, 1_000)));
@@ -90,13 +93,25 @@ class WorkerCheckerTest {
                 + " no name");
   }
 
-  @Test
-  void writes_in_a_kept_state_are_not_lost() {
-    held.set(1, held(BOB, 1, 1));
-    kept.add(held(BOB, 1, 3));
+  @ParameterizedTest(name = "{0}: {1} ms")
+  @CsvSource({"KILL, 6000, 0", "KILL, 6001, 1", "ROLLING, 1001, 1"})
+  void in_memory_a_journal_without_a_merge_waits_for_the_lease_of_a_failed_node(
+      Kind kind, int millis, int late) {
+    steps.add(step(kind, 10_000));
+    writes.add(
+        new WriteResult(
+            ADA, EXCLUSIVE, 1, nanos(10_100), nanos(10_100 + millis), OptionalLong.of(0), ""));
 
-    assertThat(check().isPass()).isTrue();
-    assertThat(check().conflictsKept()).isEqualTo(1);
+    assertThat(check().late()).isEqualTo(late);
+  }
+
+  @Test
+  void in_memory_no_reply_of_a_journal_without_a_merge_may_lack_a_write() {
+    steps.add(step(Kind.SPLIT, 2_000));
+    writes.add(
+        new WriteResult(ADA, EXCLUSIVE, 1, nanos(2_100), nanos(2_110), OptionalLong.of(2), ""));
+
+    assertThat(check().complaints()).anyMatch(it -> it.contains("lacked acknowledged writes"));
   }
 
   @Test
@@ -281,8 +296,7 @@ class WorkerCheckerTest {
   }
 
   @Test
-  void with_a_database_a_kept_state_is_a_violation_and_its_writes_are_lost() {
-    hasDatabase = true;
+  void a_kept_state_is_a_violation_and_its_writes_are_lost() {
     held.set(1, held(BOB, 1, 1));
     kept.add(held(BOB, 1, 3));
 

@@ -15,7 +15,6 @@ import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.shard.DeclaredShards;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The calls of {@code Fleet.start} that wait for a first start. Confined to the fleet's part.
@@ -45,7 +45,7 @@ public final class Declarations {
 
   private final DeclaredShards declared;
   private final Router router;
-  private final WorkingSide side;
+  private final Function<String, Optional<String>> cutOff;
   private final ShardLoop loop;
   private final StoreLanes lanes;
   private final NameReports names;
@@ -65,7 +65,7 @@ public final class Declarations {
   public Declarations(
       DeclaredShards declared,
       Router router,
-      WorkingSide side,
+      Function<String, Optional<String>> cutOff,
       ShardLoop loop,
       StoreLanes lanes,
       NameReports names,
@@ -75,7 +75,7 @@ public final class Declarations {
       Duration timeout) {
     this.declared = declared;
     this.router = router;
-    this.side = side;
+    this.cutOff = cutOff;
     this.loop = loop;
     this.lanes = lanes;
     this.names = names;
@@ -135,7 +135,7 @@ public final class Declarations {
   private void declare(FleetRequest.Start request) {
     ProcessName name = request.worker();
     CompletableFuture<WorkerStart> result = request.result();
-    Optional<String> refusal = side.cutOff().or(() -> changes.refuseChange(0, 1));
+    Optional<String> refusal = cutOff.apply(request.type()).or(() -> changes.refuseChange(0, 1));
     if (refusal.isPresent()) {
       refuseIfNew(request, refusal.get());
       return;

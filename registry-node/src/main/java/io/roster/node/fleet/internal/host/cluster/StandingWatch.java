@@ -9,6 +9,7 @@ import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -32,6 +33,7 @@ public final class StandingWatch {
   private volatile Consumer<Set<NodeId>> whileOutside = _ -> {};
   private long sentAwayNanos;
   private boolean isWorking;
+  private boolean refusesExclusive;
 
   public StandingWatch(WorkingSide side, Membership membership, ShardLoop loop) {
     this.side = side;
@@ -55,6 +57,14 @@ public final class StandingWatch {
       isWorking = !isWorking;
       LOG.info("{}: {}", membership.self().id().name(), describe(isWorking, side.nodes()));
     }
+    Optional<String> refusal = side.scope(true).cutOff().filter(_ -> isWorking);
+    if (refusal.isPresent() && !refusesExclusive) {
+      LOG.warn(
+          "{}: runs only workers with withMerge or without a state: {}",
+          membership.self().id().name(),
+          refusal.get());
+    }
+    refusesExclusive = refusal.isPresent();
   }
 
   static String describe(boolean isWorking, Set<NodeId> side) {

@@ -8,6 +8,7 @@ import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.side.SideScope;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -28,14 +29,16 @@ public record Obstacles(
 
   /** Why messages wait. Runs on the part. */
   public String of(ShardId shard) {
+    SideScope scope =
+        side.scope(directory.typeOf(shard).filter(placement::isExclusive).isPresent());
     return ofAll()
-        .or(() -> Optional.of(joining()).filter(_ -> side.nodes().isEmpty()))
+        .or(() -> Optional.of(joining(scope)).filter(_ -> scope.nodes().isEmpty()))
         .or(
             () ->
                 directory
                     .find(shard)
                     .flatMap(Ownership::owner)
-                    .filter(owner -> !owner.equals(self) && side.awaits(owner))
+                    .filter(owner -> !owner.equals(self) && scope.awaits(owner))
                     .map(lost -> "the lease of node " + lost.name() + " has not ended yet"))
         .or(() -> unplaced(shard).map(why -> "no node can run it: " + why))
         .orElseGet(() -> "shard " + shard + " did not run on a connected node in time");
@@ -50,14 +53,18 @@ public record Obstacles(
     return store.isJoining() ? Optional.of(StoreHost.JOINING) : outage.reason();
   }
 
-  private String joining() {
-    return "node " + self.name() + " " + side.describeJoining();
+  private String joining(SideScope scope) {
+    return "node " + self.name() + " " + scope.describeJoining();
   }
 
   /** Why the ring has no node for a shard, if it has none. */
   Optional<String> unplaced(ShardId shard) {
     String type = directory.typeOf(shard).orElse("");
     if (!type.isEmpty() && placement.place(type, shard).isEmpty()) {
+      SideScope scope = side.scope(placement.isExclusive(type));
+      if (side.mayOpen() && !scope.mayOpen()) {
+        return scope.cutOff().or(() -> Optional.of(joining(scope)));
+      }
       String role =
           Optional.ofNullable(types.get(type))
               .flatMap(WorkerType::role)

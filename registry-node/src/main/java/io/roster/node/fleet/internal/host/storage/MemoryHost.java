@@ -238,7 +238,12 @@ public final class MemoryHost implements StoreHost {
     if (demand.isDormant()) {
       return;
     }
+    Optional<String> refusal = store.census.eras.refusal();
+    if (refusal.isPresent()) {
+      throw new IllegalStateException("cannot accept a loss: " + refusal.get());
+    }
     try {
+      var _ = store.census.survey(ShardLoop.nowMicros(), true); // it may find further losses
       store.census.acceptLoss();
       var _ = store.census.survey(ShardLoop.nowMicros());
     } catch (StoreException e) {
@@ -293,7 +298,8 @@ public final class MemoryHost implements StoreHost {
     boolean isSettled = !isOutdated && !now.nodes().isEmpty() && !isJoining;
     long routine = loop.restIf(isSettled && use.isNeedless()) ? SURVEY_RESTING_NANOS : SURVEY_NANOS;
     long interval =
-        (failingSince.isPresent() || now.nodes().isEmpty()) && isUsable
+        (failingSince.isPresent() || now.nodes().isEmpty() || store.census.eras.needsSurvey())
+                && isUsable
             ? SURVEY_AGAIN_NANOS
             : isOutdated ? SURVEY_SOON_NANOS : routine;
     if (!isSurveying && loop.nowNanos() - surveyNanos >= interval) {

@@ -43,7 +43,7 @@ final class AppFindings {
     warnOf(
         stored.kept(),
         "workers with a kept state, whose writes they lack",
-        "give the type withMerge, or use a quorum or a database");
+        "give the type a withMerge that does not throw, or the default durability");
     warnOf(
         stored.deadLetters(),
         "workers with dead letters",

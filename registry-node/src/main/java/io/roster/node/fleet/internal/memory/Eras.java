@@ -1,0 +1,197 @@
+package io.roster.node.fleet.internal.memory;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.collect.Sets;
+import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.side.MajoritySide;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryMark;
+import io.roster.proto.memory.wire.MemoryOutcome;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the workers of exclusive types use the store only while it has their newest states.
+ * Thread-safe.
+ *
+ * <p>A write is confirmed when all copies on the store's members have it. So a copy can only fall
+ * behind after its node was dropped. An era is a time in which no member is dropped. Before the
+ * majority confirms a write without a former member, it numbers a new era in three rounds over all
+ * partitions:
+ *
+ * <ol>
+ *   <li>A survey shows that the remaining members answer.
+ *   <li>Each partition records the era and its members.
+ *   <li>Each partition records that all have that era, as its floor.
+ * </ol>
+ *
+ * <p>The next majority includes one of these members, and so learns the floor. A copy from an era
+ * below it counts as lost. If the nodes that could tell the floor have all failed, the store is in
+ * doubt.
+ */
+public final class Eras {
+
+  /** An era that all partitions have, and the {@link MajoritySide#spell} in which it was seen. */
+  record Era(long number, long spell, Set<NodeId> members) {}
+
+  /** The side of a node before a survey. */
+  record View(MajoritySide side, long spell, Set<NodeId> members) {}
+
+  private final Census census;
+
+  /** The members that have left in order, and so have not continued elsewhere. */
+  private final Set<NodeId> left = ConcurrentHashMap.newKeySet();
+
+  private volatile @Nullable MajoritySide side;
+  private volatile Predicate<String> isExclusive = _ -> false;
+  private volatile @Nullable Era current;
+  private volatile @Nullable View surveyed;
+
+  Eras(Census census) {
+    this.census = census;
+  }
+
+  /** Until this call, no type is exclusive. {@code isExclusive} takes an alias, on any thread. */
+  public void follow(MajoritySide side, Predicate<String> isExclusive) {
+    this.side = side;
+    this.isExclusive = isExclusive;
+  }
+
+  public void onLeft(NodeId node) {
+    left.add(node);
+  }
+
+  /** Whether the members or the majority have changed since the last survey. */
+  public boolean needsSurvey() {
+    return view().filter(now -> !now.equals(surveyed)).isPresent();
+  }
+
+  /** Why this node's side must not decide about lost states. */
+  public Optional<String> refusal() {
+    return Optional.ofNullable(side).flatMap(MajoritySide::refusal);
+  }
+
+  /** Empty without a majority. */
+  Optional<View> view() {
+    return Optional.ofNullable(side)
+        .map(it -> new View(it, it.spell(), Set.copyOf(it.holders())))
+        .filter(it -> it.side.backs(it.members));
+  }
+
+  /**
+   * Begins an era if the marks of a survey call for one. Blocks.
+   *
+   * @param before the view before that survey
+   * @param acceptsLoss whether to continue in spite of a doubt
+   * @return a later survey, if partitions have changed
+   */
+  Optional<List<MemoryOutcome>> update(
+      View before, List<MemoryMark> marks, long nowMicros, boolean acceptsLoss)
+      throws StoreException {
+    if (!view().equals(Optional.of(before))) {
+      return Optional.empty();
+    }
+    MemoryMark newest = Collections.max(marks, Comparator.comparingLong(MemoryMark::getEra));
+    Set<NodeId> former = Facts.membersOf(newest);
+    left.retainAll(Sets.union(former, before.members));
+    // Release 7 records no eras, so none of its partitions must count as behind.
+    boolean isMixed = !before.side.haveEras(before.members);
+    Set<NodeId> members = isMixed ? Set.of() : before.members;
+    Optional<String> doubt = isMixed || acceptsLoss ? Optional.empty() : doubt(before, former);
+    long era = newest.getEra();
+    boolean isSettled =
+        isMixed
+            ? before.equals(surveyed) && marks.stream().allMatch(it -> it.getMembersCount() == 0)
+            : former.equals(members) && marks.stream().allMatch(it -> isIn(it, newest.getEra()));
+    Optional<List<MemoryOutcome>> stamped = Optional.empty();
+    // Another node may have left a member out of the marks while that still got every write.
+    Era last = current;
+    boolean hasDropped = last != null && !before.members.containsAll(last.members);
+    if (doubt.isEmpty() && (hasDropped || !isSettled)) {
+      era = Math.max(era + 1, nowMicros);
+      long floor = marks.stream().mapToLong(MemoryMark::getFloor).max().orElseThrow();
+      var _ = stamp(Facts.markOf(era, isMixed ? 0 : floor, members));
+      stamped = Optional.of(stamp(Facts.markOf(era, isMixed ? 0 : era, members)));
+    }
+    current = doubt.isEmpty() ? new Era(Math.max(1, era), before.spell, before.members) : null;
+    surveyed = before;
+    before.side.onVerdict(before.spell, doubt);
+    return stamped;
+  }
+
+  private static boolean isIn(MemoryMark mark, long era) {
+    return era != 0 && mark.getEra() == era && mark.getFloor() == era;
+  }
+
+  private List<MemoryOutcome> stamp(MemoryMark era) throws StoreException {
+    var command = census.command(MemoryCommand.Kind.SURVEY).addFacts(Facts.of(era));
+    return census.call(Census.toAll(command));
+  }
+
+  /**
+   * Nodes that fail together look like nodes that continue behind a split and fail later. One node
+   * that continues alone has the only copy, so its failure raises no doubt: otherwise no state of a
+   * cluster of two would outlast the failure of that node.
+   */
+  private Optional<String> doubt(View now, Set<NodeId> former) {
+    Era last = current;
+    Set<NodeId> missing =
+        former.stream()
+            .filter(it -> !now.members.contains(it) && !left.contains(it))
+            .collect(toSet());
+    if ((last != null && last.spell == now.spell)
+        || missing.size() < 2
+        || !now.side.mayHaveContinued(missing, former.size())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the memory store may lack the last writes of the nodes %s: if they have stopped, run 'roster workers accept-loss' to continue with the states that are left"
+            .formatted(
+                missing.stream().map(it -> it.name().value()).sorted().collect(joining(", "))));
+  }
+
+  // The commands of workers
+
+  /** What a command for a worker of this type carries: zero unless the type is exclusive. */
+  long numberFor(String type) {
+    Era era = current;
+    return isExclusive.test(type) ? (era == null ? 1 : era.number) : 0;
+  }
+
+  /** Whether a command may be sent. It is cheap, and {@link #check} is exact. */
+  boolean maySend(MemoryCommand command) {
+    return command.getValue().getEra() == 0 || isCurrent(_ -> true);
+  }
+
+  /** Withholds an outcome if a member has been dropped since the command's era began. */
+  MemoryOutcome check(MemoryCommand command, MemoryOutcome outcome) {
+    long sent = command.getValue().getEra();
+    MajoritySide majority = side;
+    boolean counts =
+        sent == 0
+            || Census.hasFailed(outcome)
+            || (majority != null && isCurrent(it -> majority.holders().containsAll(it.members)));
+    return counts ? outcome : withheld(MemoryOutcome.Result.UNKNOWN);
+  }
+
+  private boolean isCurrent(Predicate<Era> also) {
+    Era era = current;
+    MajoritySide majority = side;
+    return era != null && majority != null && era.spell == majority.spell() && also.test(era);
+  }
+
+  /** The outcome of a command for an exclusive type between two eras. */
+  public static MemoryOutcome withheld(MemoryOutcome.Result result) {
+    return PartitionCalls.failure(
+        result, "the memory store has no majority that is known to have the newest states");
+  }
+}

@@ -1,0 +1,214 @@
+package io.roster.node.fleet.internal.side;
+
+import com.google.common.collect.Sets;
+import io.roster.core.identity.NodeId;
+import io.roster.net.wire.FailurePhrases;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether a majority uses this node's copies of the memory store. Its public methods are
+ * for any thread, and the others for the node's.
+ *
+ * <p>A lease is not enough. It outlasts the start of a split, when writes no longer reach the other
+ * side, and it returns before the stores have merged. Nor is the list of the store's members,
+ * because a returning node is a member before it has joined its copies. So each node tells the
+ * others whether it is ready to work with them.
+ */
+public final class MajoritySide {
+
+  /**
+   * The majority list and the store's members change at different moments, also in a rolling
+   * restart. Workers outlast such a gap, while their writes wait.
+   */
+  private static final long GAP_NANOS = TenureTiming.HOLD.toNanos();
+
+  /** A node that keeps its lease outside the majority's store has stopped its workers by then. */
+  private static final long OUTSIDE_NANOS = 2 * TenureTiming.EXPIRY.toNanos();
+
+  /** What the store has found out about its states during one {@link #spell}. */
+  private record Verdict(long spell, Optional<String> doubt) {}
+
+  /** The holders and the ready nodes at the last tick. Empty without a majority. */
+  private record Backers(Set<NodeId> holders, Set<NodeId> ready) {
+    static final Backers NONE = new Backers(Set.of(), Set.of());
+  }
+
+  final Voters voters;
+
+  private final WorkingSide.Host host;
+  private final Supplier<Set<NodeId>> holders;
+  private final Map<NodeId, SideMessage.Shares> heard = new HashMap<>();
+  private final Map<NodeId, SideMessage.Shares> told = new HashMap<>();
+
+  /** Since when each node has been seen that may run workers, and is not on this side. */
+  private final Map<NodeId, Long> outsiders = new HashMap<>();
+
+  /** The nodes that share this node's store. None while it has no lease. */
+  private Set<NodeId> usable = Set.of();
+
+  private boolean isInSpell;
+  private long backedNanos;
+  private volatile Backers backers = Backers.NONE;
+  private final AtomicLong spell = new AtomicLong(1);
+  private volatile Verdict verdict = new Verdict(0, Optional.empty());
+
+  /** Any thread calls {@code holders}, for the members whose copies are in use. */
+  public MajoritySide(WorkingSide.Host host, Voters voters, Supplier<Set<NodeId>> holders) {
+    this.host = host;
+    this.voters = voters;
+    this.holders = holders;
+  }
+
+  public Set<NodeId> holders() {
+    return holders.get();
+  }
+
+  /** Why this node is cut off, if it has no lease. */
+  public Optional<String> refusal() {
+    return voters.refusal().map(why -> FailurePhrases.cutOff(host.self().name()) + ": " + why);
+  }
+
+  /** Numbers the times in which this node has a majority and the same store without a break. */
+  public long spell() {
+    return spell.get();
+  }
+
+  /** Whether a store with these members has the majority now. */
+  public boolean backs(Set<NodeId> members) {
+    Backers last = backers;
+    return voters.isHeld()
+        && (voters.isMajority(Sets.intersection(members, last.ready)) || hasOnlyGrown(members));
+  }
+
+  /** The list can take in new nodes before the store does. They cannot have other states. */
+  private boolean hasOnlyGrown(Set<NodeId> members) {
+    Set<NodeId> before = backers.holders;
+    return !voters.areConfigured() && !before.isEmpty() && members.containsAll(before);
+  }
+
+  /** Whether these of the store's former members may have had the majority by themselves. */
+  public boolean mayHaveContinued(Set<NodeId> missing, int members) {
+    // The list may have changed since, but never keeps a minority working for long.
+    return voters.isMajority(missing) || (!voters.areConfigured() && 2 * missing.size() > members);
+  }
+
+  /** Whether all these nodes begin eras. Release 7 does not. */
+  public boolean haveEras(Set<NodeId> nodes) {
+    return nodes.stream().allMatch(host::hasEras);
+  }
+
+  /** The store has the newest states, unless there is a {@code doubt}. */
+  public void onVerdict(long ofSpell, Optional<String> doubt) {
+    verdict = new Verdict(ofSpell, doubt);
+  }
+
+  Optional<String> doubt() {
+    Verdict last = verdict;
+    return last.spell == spell() ? last.doubt : Optional.empty();
+  }
+
+  boolean hasNewestStates() {
+    Verdict last = verdict;
+    return last.spell == spell() && last.doubt.isEmpty();
+  }
+
+  boolean isInSpell() {
+    return isInSpell;
+  }
+
+  /** Whether the peer runs the types that need a majority. A node of release 7 may say nothing. */
+  boolean runsAll(NodeId peer) {
+    return says(peer, SideMessage.Shares::isReady, true);
+  }
+
+  boolean runsMergeable(NodeId peer) {
+    return says(peer, it -> it.isReady() || !it.hasVoters(), true);
+  }
+
+  /** Whether a node that is not on this side may still run workers under its lease. */
+  boolean mayRunWorkers(NodeId lost) {
+    boolean hasStopped = says(lost, it -> !it.mayRunWorkers(), false);
+    return !(hasStopped && host.peers().contains(lost)) && voters.mayHoldQuorum(lost);
+  }
+
+  /** Whether any shard may still run elsewhere. After a merge, a header can miss its last owner. */
+  boolean awaitsOutsiders() {
+    long now = host.nowNanos();
+    return outsiders.values().stream().anyMatch(since -> now - since < OUTSIDE_NANOS);
+  }
+
+  private boolean says(NodeId peer, Predicate<SideMessage.Shares> what, boolean ifSilent) {
+    SideMessage.Shares last = heard.get(peer);
+    return last == null ? ifSilent : what.test(last);
+  }
+
+  // Inputs
+
+  void onShares(NodeId from, SideMessage.Shares shares) {
+    heard.put(from, shares);
+  }
+
+  void onLinkUp(NodeId peer) {
+    told.remove(peer);
+    tellPeers();
+  }
+
+  void endSpell() {
+    backers = Backers.NONE;
+    if (isInSpell) {
+      isInSpell = false;
+      spell.incrementAndGet();
+    }
+  }
+
+  /** {@code sharing} are the nodes that use this node's store. */
+  void update(Set<NodeId> sharing) {
+    heard.keySet().removeIf(peer -> !sharing.contains(peer) && !host.peers().contains(peer));
+    boolean isHeld = voters.isHeld();
+    usable = isHeld ? sharing : Set.of();
+    Set<NodeId> members = usable.isEmpty() ? Set.of() : Set.copyOf(holders());
+    Set<NodeId> ready = Set.copyOf(Sets.filter(usable, this::isReady));
+    long now = host.nowNanos();
+    Set<NodeId> outside =
+        isHeld
+            ? Sets.filter(voters.otherHolders(), it -> !ready.contains(it) && mayRunWorkers(it))
+            : Set.of();
+    outsiders.keySet().removeIf(it -> !isInSpell || !outside.contains(it));
+    outside.forEach(it -> outsiders.putIfAbsent(it, now));
+    if (voters.isMajority(Sets.intersection(members, ready)) || hasOnlyGrown(members)) {
+      backers = new Backers(members, ready);
+      backedNanos = now;
+      isInSpell = true;
+    } else if (isHeld && !voters.areConfigured() && now - backedNanos < GAP_NANOS) {
+      backers = Backers.NONE;
+    } else {
+      endSpell();
+    }
+  }
+
+  /** While voters are being turned on, a lease of the list is none of theirs. */
+  private boolean isReady(NodeId node) {
+    return node.equals(host.self())
+        || says(node, it -> it.isReady() && (it.hasVoters() || !voters.areConfigured()), false);
+  }
+
+  /** Sends what has changed. */
+  void tellPeers() {
+    boolean hasVoters = voters.areConfigured();
+    boolean mayRunWorkers = isInSpell || voters.isMajority(usable) || host.hasWorkers(!hasVoters);
+    told.keySet().retainAll(host.peers());
+    for (NodeId peer : host.peers()) {
+      var now = new SideMessage.Shares(usable.contains(peer), mayRunWorkers, hasVoters);
+      if ((hasVoters || host.hasEras(peer)) && !now.equals(told.put(peer, now))) {
+        host.send(peer, now);
+      }
+    }
+  }
+}

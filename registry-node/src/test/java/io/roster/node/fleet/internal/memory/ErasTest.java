@@ -1,0 +1,164 @@
+package io.roster.node.fleet.internal.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.wire.ShardWire;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryCommand.Kind;
+import io.roster.proto.memory.wire.MemoryOutcome;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What eras do to the copies of one partition. The simulator covers when they begin. */
+class ErasTest {
+
+  private static final NodeId A = new NodeId(new NodeName("a"), 1);
+  private static final String KEY = StoreUser.id(1).value();
+  private static final long TERM = 7;
+  private static final String LOST = "lost";
+
+  private final AtomicLong writers = new AtomicLong();
+  private final PartitionCopy majority = blank();
+  private final PartitionCopy dropped = blank();
+
+  /** Both have the row of era 1. Only the majority goes on to era 2. */
+  @BeforeEach
+  void split() {
+    run(majority, command(Kind.FOUND));
+    beginEra(majority, 1);
+    var ownership = Ownership.unopened(Keys.shard(KEY)).openedBy(A, TERM);
+    run(majority, command(Kind.OPEN).setHeader(ShardWire.write(ownership)));
+    write(majority, Kind.PUT, 0, 1, "common");
+    dropped.apply(majority.snapshot());
+    beginEra(majority, 2);
+  }
+
+  @ParameterizedTest(name = "into the majority: {0}")
+  @ValueSource(booleans = {true, false})
+  void an_unconfirmed_write_neither_replaces_a_confirmed_one_nor_is_kept(boolean isIntoMajority) {
+    write(dropped, Kind.PUT, 1, 1, "unconfirmed");
+    write(majority, Kind.PUT, 1, 2, "confirmed");
+
+    var joined = isIntoMajority ? join(majority, dropped) : join(dropped, majority);
+
+    assertThat(read(joined)).containsExactly("confirmed");
+  }
+
+  @Test
+  void an_unconfirmed_write_does_not_undo_a_deletion() {
+    write(dropped, Kind.PUT, 1, 1, "unconfirmed");
+    write(majority, Kind.DELETE, 1, 2, "");
+
+    assertThat(read(join(majority, dropped))).isEmpty();
+  }
+
+  @Test
+  void an_unconfirmed_deletion_is_void() {
+    write(dropped, Kind.DELETE, 1, 1, "");
+
+    assertThat(read(join(majority, dropped))).containsExactly("common");
+  }
+
+  @Test
+  void a_write_of_a_mergeable_type_or_of_release_7_is_kept() {
+    write(dropped, Kind.PUT, 1, 0, "theirs");
+    write(majority, Kind.PUT, 1, 2, "ours");
+
+    assertThat(read(join(majority, dropped))).containsExactly("ours", "theirs");
+  }
+
+  @Test
+  void the_writes_of_a_side_that_was_wrongly_declared_gone_are_kept() {
+    beginEra(dropped, 3);
+    write(dropped, Kind.PUT, 1, 3, "theirs");
+    write(majority, Kind.PUT, 1, 2, "ours");
+
+    assertThat(read(join(majority, dropped))).containsExactly("ours", "theirs");
+  }
+
+  @Test
+  void only_a_copy_of_the_era_of_a_loss_restores_the_partition() {
+    write(majority, Kind.PUT, 1, 2, "newest");
+    PartitionCopy lost = blank();
+    beginEra(lost, 3);
+
+    assertThat(read(join(lost, dropped))).containsExactly(LOST);
+    assertThat(read(join(lost, majority))).containsExactly("newest");
+  }
+
+  @Test
+  void a_copy_below_the_floor_is_lost_until_that_is_accepted() {
+    beginEra(dropped, 3, 2);
+    assertThat(read(dropped)).containsExactly(LOST);
+
+    run(dropped, command(Kind.ACCEPT_LOSS));
+
+    assertThat(read(dropped)).containsExactly("common");
+  }
+
+  private PartitionCopy blank() {
+    return new PartitionCopy(writers::incrementAndGet);
+  }
+
+  private static MemoryCommand.Builder command(Kind kind) {
+    return MemoryCommand.newBuilder().setKind(kind).setBorn(1);
+  }
+
+  private static MemoryOutcome run(PartitionCopy copy, MemoryCommand.Builder command) {
+    MemoryOutcome outcome = copy.execute(List.of(command.build()), 100).outcomes().getFirst();
+    assertThat(outcome.getResult()).isEqualTo(MemoryOutcome.Result.DONE);
+    return outcome;
+  }
+
+  /** A blank copy is on a side that has the floor of the era before. */
+  private static void beginEra(PartitionCopy copy, long era) {
+    beginEra(copy, era, copy.isBlank() ? era - 1 : copy.mark.getFloor());
+  }
+
+  private static void beginEra(PartitionCopy copy, long era, long floorOfSide) {
+    for (long floor : List.of(floorOfSide, era)) {
+      run(copy, command(Kind.SURVEY).addFacts(Facts.of(Facts.markOf(era, floor, Set.of(A)))));
+    }
+  }
+
+  private static void write(PartitionCopy copy, Kind kind, long base, long era, String state) {
+    var command = command(kind);
+    command
+        .getValueBuilder()
+        .setKey(KEY)
+        .setEpoch(TERM)
+        .setVersion(base)
+        .setEra(era)
+        .setState(ByteString.copyFromUtf8(state));
+    run(copy, command);
+  }
+
+  private static PartitionCopy join(PartitionCopy into, PartitionCopy other) {
+    run(into, other.toJoin(A.name()).toBuilder());
+    return into;
+  }
+
+  /** The state and then the kept states. */
+  private static List<String> read(PartitionCopy copy) {
+    var command = command(Kind.LOAD);
+    command.getValueBuilder().setKey(KEY);
+    Row row = Facts.readRow(run(copy, command));
+    return row.isLost()
+        ? List.of(LOST)
+        : Stream.concat(row.state().stream(), row.kept().stream().map(Kept::state))
+            .map(ByteString::toStringUtf8)
+            .toList();
+  }
+}
