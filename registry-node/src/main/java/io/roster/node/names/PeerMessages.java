@@ -8,6 +8,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.SharedWrites;
 import io.roster.node.names.internal.NamesMessage;
@@ -61,7 +62,11 @@ final class PeerMessages {
     boolean needsIncarnation =
         message instanceof NamesMessage.OfLog || message instanceof NamesMessage.Doubt;
     for (var peer : peers) {
-      if (!needsIncarnation || transport.isLinked(peer)) {
+      // A member of the majority list can return with the last release.
+      boolean isReadable =
+          !(message instanceof NamesMessage.CheckLock)
+              || ClusterFeature.MAJORITY_LIST.isIn(transport.protocol(peer.name()));
+      if (isReadable && (!needsIncarnation || transport.isLinked(peer))) {
         var _ = writes.send(peer, frame);
       }
     }

@@ -121,7 +121,7 @@ public final class LockLoad {
 
   /** A request can fail while its node stops, or while the voters elect a leader. */
   private static <T> T retried(Callable<T> request) {
-    return patiently("a reply").ignoreExceptions().until(request, _ -> true);
+    return patiently("a reply").pollInSameThread().ignoreExceptions().until(request, _ -> true);
   }
 
   private interface Work {

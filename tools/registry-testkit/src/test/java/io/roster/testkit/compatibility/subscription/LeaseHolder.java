@@ -105,6 +105,7 @@ public final class LeaseHolder implements NameWatch.Listener {
   /** A request can fail while the client reconnects, or while the name store is rebuilt. */
   private static <T> T retried(Callable<T> request) {
     return await()
+        .pollInSameThread() // a lock belongs to its thread
         .pollDelay(Duration.ZERO)
         .atMost(Customer.DEADLINE)
         .ignoreExceptions()
