@@ -187,8 +187,8 @@ groups:
         expr: max by (job) (roster_memory_store_lost_states) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} states of {{ $labels.job }} were lost when all nodes stopped"
-          description: "Import a backup if there is one, and run roster workers accept-loss."
+          summary: "{{ $value }} states of {{ $labels.job }} are missing from the memory store since a restart"
+          description: "If other nodes still run, restore the connection. Otherwise import a backup if there is one, and run roster workers accept-loss."
 
       - alert: RosterStatesSetAside
         expr: max by (job) (roster_kept_states) > 0

@@ -41,6 +41,7 @@ public interface Workers {
    * @param type from {@link WorkerType#perId}
    * @param after the last id of the previous page; empty for the first page
    * @param limit 1 to 10,000. A shorter page is the last
+   * @throws IllegalStateException while the memory store lacks states, because ids would be missing
    */
   default List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
     throw new UnsupportedOperationException("expected a node or a client, got: " + this);

@@ -1,5 +1,6 @@
 package io.roster.node;
 
+import io.roster.node.internal.StoreFile;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.identity.NodeId;
@@ -77,6 +78,7 @@ record DryRun(NodeOptions options, Preflight preflight) {
   }
 
   private void checkStore() {
+    StoreFile.of(options).ifPresent(it -> preflight.check(Topic.STORE, () -> it.check(options)));
     preflight.check(
         Topic.STORE,
         () -> {
@@ -89,7 +91,7 @@ record DryRun(NodeOptions options, Preflight preflight) {
         });
     if (options.storeUrl().isPresent()) {
       preflight.skip(
-          "whether the database accepts this node: its login, permissions, schema and shards");
+          "whether the database accepts this node: its login, permissions, schema and shards, and that it is the one of the last run");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.roster.node;
 
+import io.roster.node.internal.StoreFile;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.carrier.Carriers;
@@ -85,7 +86,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
       NoStoreException.throwIfStored(modules.workerTypes(), modules.jobTypes());
     }
     var secrets = secrets();
-    var database = Databases.open(options).map(opened -> stops.push("store", opened));
+    Optional<StoreFile> storeFile = StoreFile.of(options);
+    Optional<Database> database = openStore(storeFile);
     var gossipSetup =
         stops.push("seeds", new GossipSetup(options, secrets, database.map(Database::nodes)));
     var system = stops.push("processes", processes(gossipSetup.chooseId()));
@@ -127,7 +129,12 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             new FleetStorage(
                 database, arbiter.partitions(), this::storeThread, Optional.of(marker)),
             logFolder);
+    Runnable forgetStore =
+        storeFile.isPresent() && database.isPresent()
+            ? storeFile.get().remember(database.get())
+            : () -> {};
     var services = NodeServices.start(ports, modules, options, stops);
+    var _ = services.fleet().admin().refusal().thenRun(forgetStore);
     gossipSetup.protect(services.quorum()::list);
     Handover handover = services.handover();
     boolean mayVote = !options.quorumVoters().isEmpty();
@@ -187,6 +194,18 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
               options.name());
     }
     return secrets;
+  }
+
+  private Optional<Database> openStore(Optional<StoreFile> file)
+      throws IOException, StoreException {
+    if (file.isPresent()) {
+      file.get().check(options); // first, because opening a database creates tables
+    }
+    var database = Databases.open(options).map(opened -> stops.push("store", opened));
+    if (file.isPresent() && database.isPresent()) {
+      file.get().check(database.get());
+    }
+    return database;
   }
 
   /** Until a node is ready, no load balancer brings it the holders of leases. */

@@ -1,5 +1,12 @@
 package io.roster.node;
 
+import io.roster.worker.RosterModule;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Tag;
+import java.util.List;
+import java.nio.file.Path;
+import java.time.Duration;
+import io.roster.core.server.CallResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,6 +40,12 @@ class ChosenStoreIT {
   private static final WorkerType<Integer, Add, String> SUM =
       WorkerType.perId("sum", Sum.class, _ -> new Sum());
 
+  private static final WorkerType<Integer, Add, String> ON_MOVE =
+      WorkerType.perId("lazy", Sum.class, _ -> new Sum()).withDurability(new Durability.OnMove());
+
+  private static final RosterModule BOTH =
+      context -> context.message("add", Add.class).worker(SUM).worker(ON_MOVE);
+
   private static final WorkerType<Integer, Add, String> UNSTORED =
       WorkerType.of("unstored", Sum.class, String.class, (_, _) -> new Sum())
           .withDurability(new Durability.Never());
@@ -54,5 +67,47 @@ class ChosenStoreIT {
 
       assertThat(node.fleet().types()).containsExactly("unstored");
     }
+  }
+
+  @Test
+  void a_state_that_a_crash_has_lost_at_once_is_refused_until_the_loss_is_accepted(
+      @TempDir Path folder) throws Exception {
+    assertLossIsRefused(inMemory(folder));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_voter_refuses_it_too(@TempDir Path folder) throws Exception {
+    assertLossIsRefused(inMemory(folder).withQuorum("a"));
+  }
+
+  private static void assertLossIsRefused(NodeOptions options) throws Exception {
+    try (var node = RosterNode.start(options, BOTH)) {
+      assertThat(add(node, SUM, 100).orElseThrow()).isEqualTo(100);
+      node.crash();
+    }
+
+    try (var node = RosterNode.start(options, BOTH)) {
+      for (var type : List.of(SUM, ON_MOVE)) {
+        assertThat(add(node, type, 0)).asString().contains("ServerDown", "cannot be reached");
+      }
+
+      assertThatIllegalStateException()
+          .isThrownBy(() -> node.ids(SUM, "", "", 10))
+          .withMessageContaining("accept-loss");
+
+      node.fleet().acceptLoss();
+
+      assertThat(add(node, SUM, 1).orElseThrow()).isOne();
+    }
+  }
+
+  private static NodeOptions inMemory(Path folder) {
+    return NodeOptions.loopback("a").withStore("memory").withDataDirectory(folder);
+  }
+
+  private static CallResult<Integer> add(
+      RosterNode node, WorkerType<Integer, Add, String> type, int amount) {
+    return node.worker(type, "ada").call(reply -> new Add(amount, reply), Duration.ofSeconds(30));
   }
 }

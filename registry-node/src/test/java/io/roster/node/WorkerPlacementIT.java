@@ -130,7 +130,7 @@ class WorkerPlacementIT {
   }
 
   @Test
-  void workers_start_again_without_state_after_all_nodes_were_stopped() throws Exception {
+  void workers_start_again_without_state_once_the_loss_by_a_stop_of_all_nodes_is_accepted() throws Exception {
     var names = List.of(new ProcessName("w0"), new ProcessName("w1"), new ProcessName("w2"));
     var first = startTwo();
     for (var name : names) {
@@ -144,10 +144,10 @@ class WorkerPlacementIT {
     nodes.forEach(RosterNode::close);
 
     var second = startTwo();
+    second.fleet().acceptLoss();
 
     for (var name : names.subList(0, 2)) {
-      assertThat(second.names().await(name, TIMEOUT)).isPresent();
-      assertThat(add(second, name)).isEqualTo(8);
+      await().atMost(TIMEOUT).ignoreExceptions().until(() -> add(second, name), sum -> sum == 8);
     }
     assertThat(second.fleet().workers()).hasSize(2);
     assertThat(second.names().whereis(stopped)).isEmpty();

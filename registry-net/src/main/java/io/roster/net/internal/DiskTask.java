@@ -26,7 +26,7 @@ public final class DiskTask {
   private volatile Future<?> late = CompletableFuture.completedFuture(true);
 
   /** The run that has not begun. Guarded by this. */
-  private @Nullable Future<?> next;
+  private @Nullable CompletableFuture<?> next;
 
   public DiskTask(String name, Runnable work) {
     this.name = name;
@@ -38,7 +38,7 @@ public final class DiskTask {
   }
 
   /** Returns a run that begins after this call. */
-  public synchronized Future<?> start() {
+  public synchronized CompletableFuture<?> start() {
     if (next == null) {
       next = CompletableFuture.runAsync(this::begin, thread);
     }

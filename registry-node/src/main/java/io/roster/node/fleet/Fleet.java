@@ -143,6 +143,18 @@ public interface Fleet extends Workers, AutoCloseable {
     throw new UnsupportedOperationException("expected the fleet of a node, got: " + this);
   }
 
+  /**
+   * Lets the workers whose states the memory store has lost start with their initial states, like
+   * {@code roster workers accept-loss}. Until then, calls to them fail with {@code
+   * StateUnreachable}. Do not call it while other nodes may be out of reach, because they may have
+   * the states. Blocks. With a database, it does nothing.
+   *
+   * @throws IllegalStateException if this node has no majority, or the store does not reply
+   */
+  default void acceptLoss() {
+    throw new UnsupportedOperationException("expected the fleet of a node, got: " + this);
+  }
+
   /** The current and recent moves to and from this node. */
   List<MoveView> moves();
 

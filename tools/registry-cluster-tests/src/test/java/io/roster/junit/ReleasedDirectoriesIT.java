@@ -114,16 +114,20 @@ class ReleasedDirectoriesIT {
       }
       String key = GossipKey.text(GossipKey.parse(DirectoryRecorder.KEY).id());
       assertThat(keys(a).nodes()).hasSize(2).allMatch(it -> it.keys().equals(List.of(key)));
-      assertThat(
-              b.worker(Samples.DECLARED, "head").<String>call(GetText::new, DEADLINE).orElseThrow())
-          .isEqualTo("title of head");
       if (release.number() >= 2) {
         var admin = ((NodeFleet) a.fleet()).admin();
         await()
             .atMost(DEADLINE)
             .untilAsserted(
                 () -> assertThat(admin.memoryStatus().map(MemoryStatus::lostAtStop)).contains(2L));
+        a.fleet().acceptLoss();
       }
+      await()
+          .atMost(DEADLINE)
+          .ignoreExceptions()
+          .until(
+              () -> b.worker(Samples.DECLARED, "head").<String>call(GetText::new),
+              "title of head"::equals);
     }
   }
 

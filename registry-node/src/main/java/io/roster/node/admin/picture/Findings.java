@@ -150,8 +150,7 @@ final class Findings {
         workers.isFrozen,
         "bad",
         "the cluster is frozen for an export: 'roster unfreeze' ends that");
-    states.lostProblem().ifPresent(text -> add(true, "bad", text));
-    states.lostAtStopProblem().ifPresent(text -> add(true, "bad", text));
+    states.lostAtStopProblem().or(states::lostProblem).ifPresent(text -> add(true, "bad", text));
     states.fillProblem().ifPresent(text -> add(states.isFull(), "bad", text));
   }
 

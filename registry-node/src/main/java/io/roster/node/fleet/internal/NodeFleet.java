@@ -162,6 +162,11 @@ public final class NodeFleet implements Fleet {
   }
 
   @Override
+  public void acceptLoss() {
+    parts.admin.acceptLoss();
+  }
+
+  @Override
   public List<MoveView> moves() {
     return parts.counters.moves();
   }

@@ -1,5 +1,6 @@
 package io.roster.node.internal.metrics;
 
+import io.roster.node.fleet.internal.host.storage.MemoryStatus;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.Optional;
  * @param fill the share of the memory store's limit that is used
  * @param bytes the size of one copy of all states
  * @param lostPercent the share of all ids without a reachable copy
- * @param lostAtStop how many states were lost when all nodes were stopped
+ * @param lostAtStop how many states a restarted node remembers that the store lacks
  */
 public record StoredStates(
     Map<String, Long> ids, long kept, double fill, long bytes, int lostPercent, long lostAtStop) {
@@ -54,11 +55,7 @@ public record StoredStates(
   }
 
   public Optional<String> lostAtStopProblem() {
-    return when(
-        lostAtStop > 0,
-        states(lostAtStop, "was", "were")
-            + " lost when all nodes stopped: import a backup if there is one, and run "
-            + ACCEPT);
+    return when(lostAtStop > 0, MemoryStatus.missing(lostAtStop) + ": " + MemoryStatus.REMEDY);
   }
 
   public Optional<String> keptProblem() {

@@ -130,8 +130,8 @@ class FindingsTest {
           0.8   | 0 |    0 |  0 | warn | the memory store is 80 % full: delete workers
           0.999 | 0 |    0 | 57 | warn | the memory store is 99 % full
           1     | 0 |    0 | 57 | bad  | the memory store is full, and refuses new ids and growth
-          1     | 2 |    1 | 57 | bad  | 2 % of the ids have no reachable copy
-          1     | 0 | 1200 | 57 | bad  | 1,200 states were lost when all nodes stopped
+          1     | 2 |    0 | 57 | bad  | 2 % of the ids have no reachable copy
+          1     | 9 | 1200 | 57 | bad  | 1,200 states are missing from the memory store
           0     | 0 |    0 |  1 | warn | 1 state is set aside
           """)
   void the_verdict_names_the_most_serious_problem_of_the_states(ArgumentsAccessor row) {

@@ -96,9 +96,9 @@ final class WorkerStartIT {
             (_, args) -> new Tally(attempts.getAndIncrement() == 0 ? "throw" : args));
 
     try (var cluster = cluster(type)) {
-      Node a = cluster.start("a");
+      Node a = startAndAcceptLoss(cluster);
 
-      await().atMost(TIMEOUT).until(() -> a.names.whereis(NAME).isPresent());
+      await().atMost(TIMEOUT).until(() -> attempts.get() > 1 && a.names.whereis(NAME).isPresent());
       assertThat(attempts).hasValueGreaterThan(1);
     }
   }
@@ -109,7 +109,7 @@ final class WorkerStartIT {
     runOnce(type);
 
     try (var cluster = cluster(type)) {
-      Node a = cluster.start("a");
+      Node a = startAndAcceptLoss(cluster);
       a.fleet.start(OTHER, "tally", "").orElseThrow();
 
       await().atMost(TIMEOUT).until(() -> !a.fleet.isDesired(NAME));
@@ -152,6 +152,13 @@ final class WorkerStartIT {
       await().atMost(TIMEOUT).until(() -> a.userProcesses().isEmpty());
       assertThat(log.all()).isEmpty();
     }
+  }
+
+  private static Node startAndAcceptLoss(FleetCluster cluster) {
+    Node a = cluster.start("a");
+    await().atMost(TIMEOUT).until(() -> a.fleet.isDesired(NAME));
+    a.fleet.acceptLoss();
+    return a;
   }
 
   private void runOnce(WorkerType<?, ?, ?> type) {

@@ -58,7 +58,7 @@ class MemoryStoreIT {
     before.close();
 
     var a = nodes.launch(options);
-    eventually().until(() -> a.view().verdict().headline().startsWith("60 states were lost"));
+    eventually().until(() -> a.view().verdict().headline().startsWith("60 states are missing"));
     assertThat(metric(a, "roster_memory_store_lost_states")).isEqualTo(60);
     assertThat(run(a, "doctor")).containsPattern("no lost states +WRONG").endsWith("exit 1");
 

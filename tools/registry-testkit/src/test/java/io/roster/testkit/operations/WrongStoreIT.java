@@ -1,5 +1,7 @@
 package io.roster.testkit.operations;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.roster.node.config.NodeOptions;
 import static io.roster.testkit.operations.OperatedNodes.BUSY;
 import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
@@ -62,6 +64,52 @@ class WrongStoreIT {
 
     assertThat(b.refused()).succeedsWithin(TIMEOUT).asString().contains("the same store");
     eventually().until(() -> a.view().readiness().ready());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"one.db, two.db, store", "one.db, memory, store", "memory, one.db, states"})
+  void a_node_changes_its_store_only_once_the_named_file_is_deleted(
+      String before, String after, String file, @TempDir Path folder) throws Exception {
+    try (var first = nodes.launch(remembering(folder, before))) {
+      use(first, BUSY, 1);
+    }
+    Path remembered = folder.resolve(file + "-a.txt");
+
+    assertThatThrownBy(() -> nodes.launch(remembering(folder, after)))
+        .hasMessageContainingAll("the store of the node's last run", "delete " + remembered);
+
+    Files.delete(remembered);
+    use(nodes.launch(remembering(folder, after)), BUSY, 1);
+  }
+
+  @Test
+  void the_same_database_at_another_url_is_no_change(@TempDir Path folder) throws Exception {
+    try (var first = nodes.launch(remembering(folder, "one.db"))) {
+      use(first, BUSY, 1);
+    }
+    Files.move(folder.resolve("one.db"), folder.resolve("moved.db"));
+
+    var node = nodes.launch(remembering(folder, "moved.db"));
+
+    assertThat(node.worker(BUSY, "0").call(OperatedNodes.Add::new, TIMEOUT).orElseThrow())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void a_database_that_the_cluster_has_refused_is_not_remembered(@TempDir Path folder)
+      throws Exception {
+    var seed = HostPort.of(nodes.start("b", sqlite(folder.resolve("one.db"))).gossipAddress());
+
+    var a = nodes.launch(remembering(folder, "typo.db").withSeeds(List.of(seed)));
+
+    assertThat(a.refused()).succeedsWithin(TIMEOUT);
+    assertThat(folder.resolve("store-a.txt")).doesNotExist();
+  }
+
+  private static NodeOptions remembering(Path folder, String store) {
+    return NodeOptions.loopback("a")
+        .withDataDirectory(folder)
+        .withStore(store.equals("memory") ? store : sqlite(folder.resolve(store)));
   }
 
   @Test

@@ -320,7 +320,7 @@ public final class NodeMetrics implements AutoCloseable {
         of(scans, states -> states.lostPercent() / 100.0));
     gauge(
         "roster.memory.store.lost.states",
-        "States that were lost when all nodes were stopped",
+        "States that are missing from the memory store since a restart",
         of(scans, StoredStates::lostAtStop));
   }
 

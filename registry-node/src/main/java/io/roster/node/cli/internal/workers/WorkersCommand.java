@@ -89,7 +89,7 @@ public final class WorkersCommand implements RosterCommand {
   @Command(
       name = "accept-loss",
       description = {
-        "Lets the workers whose states the memory store has lost start empty, and clears the warning.",
+        "Lets the workers whose states the memory store has lost start empty.",
         "States that may be outdated continue as they are.",
         "Do not use it during a split: the states may be on the other side."
       })

@@ -115,7 +115,7 @@ final class Starter<S> {
     past = loaded.state().isPresent() || loaded.isLost() ? Past.STORED : Past.NOTHING;
     startMicros = ports.clocks().micros().getAsLong();
     boolean isLost = loaded.isLost() || loaded.state().equals(Optional.of(Row.LOST_STATE));
-    if (isLost && (needsState() || loaded.equals(Row.LOST_WITH_ARGS))) {
+    if (isLost && (type.isMovable() || loaded.equals(Row.LOST_WITH_ARGS))) {
       return awaitState(step.isRetry());
     }
     var bytes =
@@ -139,11 +139,6 @@ final class Starter<S> {
       held.messages().forEach(message -> callers.callerOf(message).ifPresent(callers::onRestored));
     }
     return launchIfNeeded(loaded);
-  }
-
-  /** The others start without their latest state after a crash anyway. */
-  private boolean needsState() {
-    return type.durability().holdsAnswers() || type.durability() instanceof Durability.Interval;
   }
 
   /** A declared worker takes its name meanwhile, so that its callers learn the reason. */

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.memory;
 
+import java.util.stream.Stream;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each partition carries a mark from the founding. A partition without one is new only to a
  * store that is being founded. Afterwards it is lost, and an id without a row does not count as
- * new.
+ * new. All partitions are lost if a node remembers the states of another store.
  */
 public final class Census {
 
@@ -74,6 +75,9 @@ public final class Census {
     }
   }
 
+  /** How many states a store has had at some time. The store is known by its {@code born}. */
+  public record Count(long born, long micros, long states) {}
+
   private record Listing(long hash, List<MemoryFact> facts) {}
 
   public final Eras eras = new Eras(this);
@@ -97,6 +101,9 @@ public final class Census {
   private long founding;
   private Kind foundingKind = Kind.FOUND;
   private long waitingSinceMicros;
+
+  /** From the data directory, until this node has found that store or its loss is accepted. */
+  private @Nullable Count expected;
 
   /**
    * {@code knowsShards} returns whether this node knows a shard that a store has opened or
@@ -124,6 +131,16 @@ public final class Census {
     return fill() >= 1;
   }
 
+  /** Makes any other store than this one refuse the ids that it lacks, until a loss is accepted. */
+  synchronized void expect(Count earlier) {
+    expected = earlier;
+  }
+
+  /** After a survey: the states that this node remembers, if the store lacks them. */
+  synchronized Optional<Count> missing() {
+    return Optional.ofNullable(expected);
+  }
+
   /** Reads all partitions, and founds the store if there is none. Blocks. */
   public synchronized Report survey(long nowMicros) throws StoreException {
     return survey(nowMicros, false);
@@ -136,8 +153,11 @@ public final class Census {
     if (born == 0) {
       outcomes = find(outcomes, nowMicros);
     }
+    born = marksOf(outcomes).mapToLong(MemoryMark::getBorn).min().orElseThrow();
+    if (expected != null) {
+      outcomes = compare(expected, outcomes);
+    }
     List<MemorySurvey> all = Lists.transform(outcomes, MemoryOutcome::getSurvey);
-    born = all.stream().mapToLong(it -> it.getMark().getBorn()).min().orElseThrow();
     List<MemoryMark> marks = Lists.transform(all, MemorySurvey::getMark);
     if (view.isPresent()) {
       outcomes = eras.update(view.get(), marks, nowMicros, acceptsLoss).orElse(outcomes);
@@ -161,6 +181,28 @@ public final class Census {
     declaredBytes = weighDeclared(next, all, Math.max(1, nodes - 1));
     report = next;
     return next;
+  }
+
+  private static Stream<MemoryMark> marksOf(List<MemoryOutcome> surveys) {
+    return surveys.stream().map(it -> it.getSurvey().getMark());
+  }
+
+  /** Runs in each survey, because a merge can replace the store with one that knows of no loss. */
+  private List<MemoryOutcome> compare(Count earlier, List<MemoryOutcome> survey)
+      throws StoreException {
+    List<MemoryOutcome> outcomes = survey;
+    if (earlier.born != born
+        && marksOf(outcomes).anyMatch(it -> it.getLostMicros() < earlier.micros)) {
+      reportLoss(earlier.states, earlier.micros);
+      outcomes = call(toAll(command(Kind.SURVEY)));
+    }
+    boolean isAccepted =
+        marksOf(outcomes)
+            .allMatch(it -> it.getLostMicros() >= earlier.micros && it.getLostStates() == 0);
+    if (earlier.born == born || isAccepted) {
+      expected = null;
+    }
+    return outcomes;
   }
 
   /** Unlike ids, they cannot be passivated. Each has its state as bytes and as objects. */
@@ -191,9 +233,10 @@ public final class Census {
       return outcomes;
     }
     if (marks.length == 0 && partitions.isFounder() && founding == 0) {
-      founding = nowMicros;
+      // In a merge, the marks of the older store win, even if the clock has been set back.
+      founding = expected == null ? nowMicros : Math.max(nowMicros, expected.born + 1);
       // The nodes that had the copies are gone, and a survey marks the partitions as lost.
-      foundingKind = knowsShards.getAsBoolean() ? Kind.SURVEY : Kind.FOUND;
+      foundingKind = expected != null || knowsShards.getAsBoolean() ? Kind.SURVEY : Kind.FOUND;
     }
     if (founding != 0 && Arrays.stream(marks).allMatch(it -> it == founding)) {
       return callAnyway(toAll(command(foundingKind).setBorn(founding)));
@@ -255,11 +298,10 @@ public final class Census {
     var _ = call(requests);
   }
 
-  /** Records what an earlier store has had. The latest count wins. */
-  public void reportLoss(long states, long countedMicros) throws StoreException {
+  /** Records what an earlier store has had, so that no id counts as new. The latest count wins. */
+  void reportLoss(long states, long countedMicros) throws StoreException {
     var loss = MemoryMark.newBuilder().setLostStates(states).setLostMicros(countedMicros).build();
-    var _ =
-        call(List.of(new Request(0, command(Kind.REPORT_LOSS).addFacts(Facts.of(loss)).build())));
+    var _ = call(toAll(command(Kind.REPORT_LOSS).addFacts(Facts.of(loss))));
   }
 
   public void acceptLoss() throws StoreException {

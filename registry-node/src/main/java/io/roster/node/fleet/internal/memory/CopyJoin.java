@@ -118,6 +118,9 @@ final class CopyJoin {
       return isFirst || other.getBorn() == 0 ? one : other;
     }
     MemoryMark later = one.getLostMicros() >= other.getLostMicros() ? one : other;
+    if (later.getLostStates() > 0 && one.getLostMicros() != other.getLostMicros()) {
+      return later; // the other copy has not heard of the loss
+    }
     return later.toBuilder()
         .setWhole(restores(one, other) || restores(other, one))
         .setLostIn(Math.max(one.getLostIn(), other.getLostIn()))

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.memory;
 
+import java.util.concurrent.CompletableFuture;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
@@ -59,11 +60,18 @@ public final class MemoryStore implements WorkerStore {
   private final MemoryPartitions partitions;
   private final Supplier<Collection<Ownership>> known;
 
+  private volatile Consumer<Runnable> confirming = Runnable::run;
+
   /** {@code known} returns this node's cached headers. They replace those of a lost partition. */
   public MemoryStore(MemoryPartitions partitions, Supplier<Collection<Ownership>> known) {
     this.partitions = partitions;
     this.known = known;
     census = new Census(partitions, () -> known.get().stream().anyMatch(it -> it.term() != 0));
+  }
+
+  /** {@code gate} gets the confirmation of each written state, and may run it later. */
+  void confirmThrough(Consumer<Runnable> gate) {
+    confirming = gate;
   }
 
   public MemoryPartitions partitions() {
@@ -224,7 +232,11 @@ public final class MemoryStore implements WorkerStore {
   }
 
   /** Does not block. Calls one of the two on any thread, and only {@code failed} at once. */
-  public void commit(Change change, Consumer<Change.Result> done, Consumer<StoreException> failed) {
+  public void commit(Change change, Consumer<Change.Result> then, Consumer<StoreException> failed) {
+    Consumer<Change.Result> done =
+        change.kind() == Change.Kind.PUT && !change.state().equals(Row.NO_STATE)
+            ? result -> confirming.accept(() -> then.accept(result))
+            : then;
     submit(
         request(change, false),
         outcome -> {
@@ -297,7 +309,11 @@ public final class MemoryStore implements WorkerStore {
       worker.kept().forEach(state -> command.addFacts(Facts.put(Facts.write(state))));
       requests.add(new Request(Keys.partition(shard), command.build()));
     }
-    return callInEra(requests).stream()
+    List<MemoryOutcome> outcomes = callInEra(requests);
+    var confirmed = new CompletableFuture<Boolean>();
+    confirming.accept(() -> confirmed.complete(true));
+    confirmed.join();
+    return outcomes.stream()
         .map(
             outcome ->
                 switch (outcome.getResult()) {

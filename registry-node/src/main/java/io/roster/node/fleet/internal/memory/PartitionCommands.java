@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.memory;
 
+import io.roster.node.fleet.internal.store.Row;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Comparators;
@@ -111,7 +112,7 @@ final class PartitionCommands {
                   state -> record(Facts.discard(state.getKey(), state.getKept().getId())),
                   () -> out.setResult(Result.NO));
       case JOIN -> new CopyJoin(copy, command, this::record).run();
-      case REPORT_LOSS -> command.getFactsList().forEach(fact -> reportLoss(fact.getMark()));
+      case REPORT_LOSS -> reportLoss(command.getBorn(), command.getFacts(0).getMark());
       case ACCEPT_LOSS -> acceptLoss();
       case UNRECOGNIZED ->
           out.setResult(Result.UNAVAILABLE).setDetail("a node does not know the command");
@@ -388,9 +389,10 @@ final class PartitionCommands {
     record(Facts.repeat(next.getEra()));
   }
 
-  private void reportLoss(MemoryMark loss) {
-    if (loss.getLostMicros() > copy.mark.getLostMicros()) {
-      var next = copy.mark.toBuilder().setLostStates(loss.getLostStates());
+  /** A merge may have brought back the missing store since the sender saw that of {@code born}. */
+  private void reportLoss(long born, MemoryMark loss) {
+    if (born == copy.mark.getBorn() && loss.getLostMicros() > copy.mark.getLostMicros()) {
+      var next = copy.mark.toBuilder().setWhole(false).setLostStates(loss.getLostStates());
       record(Facts.of(next.setLostMicros(loss.getLostMicros()).build()));
     }
   }
@@ -401,7 +403,16 @@ final class PartitionCommands {
         .filter(it -> Keys.shard(it).isDeclared() && !copy.declared.containsKey(it.getName()))
         .forEach(writes::stop);
     List.copyOf(copy.lost).forEach(key -> record(Facts.delete(key)));
-    var next = copy.mark.toBuilder().setWhole(true).setLostStates(0).setLostMicros(nowMicros);
+    if (copy.mark.getLostStates() > 0 && !copy.mark.getWhole()) {
+      // They have run before the stop, so a temporary one must not start again.
+      var hasRun = MemoryValue.newBuilder().setVersion(1).setState(Row.NO_STATE).build();
+      copy.declared.keySet().stream()
+          .map(Keys::ofDeclared)
+          .filter(key -> !copy.rows.containsKey(key))
+          .forEach(key -> record(Facts.put(hasRun.toBuilder().setKey(key))));
+    }
+    long micros = Math.max(nowMicros, copy.mark.getLostMicros() + 1);
+    var next = copy.mark.toBuilder().setWhole(true).setLostStates(0).setLostMicros(micros);
     record(Facts.of(next.build()));
   }
 }

@@ -344,8 +344,9 @@ public final class PartitionCopy {
             + index.update(Keys.inIndex(key), old, next));
     boolean had = old != null;
     boolean has = next != null;
-    if (had != has) {
-      counts.merge(Keys.type(key), has ? 1L : -1L, (sum, one) -> sum + one == 0 ? null : sum + one);
+    if (isState(old) != isState(next)) {
+      long change = isState(next) ? 1 : -1;
+      counts.merge(Keys.type(key), change, (sum, one) -> sum + one == 0 ? null : sum + one);
     }
     if (Keys.isDeclared(key)) {
       declaredBytes += sizeOf(after) - sizeOf(before);
@@ -360,6 +361,10 @@ public final class PartitionCopy {
     } else if (before != null && !had) {
       erased.remove(key);
     }
+  }
+
+  private static boolean isState(@Nullable ByteString state) {
+    return state != null && !state.equals(Row.NO_STATE);
   }
 
   private static int sizeOf(@Nullable Entry row) {

@@ -27,14 +27,11 @@ import org.slf4j.Logger;
 
 /**
  * What a node with the memory store keeps in its data directory, for a start after all nodes were
- * stopped: the declared workers, and how many states there were. Thread-safe.
+ * stopped: the declared workers, and a {@link StatesFile}. Thread-safe.
  */
 public final class WorkersFile {
 
   private static final Logger LOG = Loggers.of(WorkersFile.class);
-
-  /** The first word of the file of counts. */
-  private static final String FORMAT = "1";
 
   /** Finds the ids that a node of release 1 has saved because it lacked their type. */
   @FunctionalInterface
@@ -42,10 +39,8 @@ public final class WorkersFile {
     boolean isId(String type, ProcessName name, ByteString args);
   }
 
-  private record Saved(Census.Report report, long micros) {}
-
   private final Path workers;
-  private final Path counts;
+  private final StatesFile states;
   private final NodeName self;
   private final Ids ids;
   private final DiskTask saving = new DiskTask("workers-file", this::save);
@@ -53,17 +48,17 @@ public final class WorkersFile {
   /** Those of the file that were not stopped. */
   private volatile List<ProcessName> names = List.of();
 
-  /** Null until the files have been read. */
-  private volatile @Nullable Saved latest;
+  /** Null until the file has been read. */
+  private volatile @Nullable List<MemoryDeclaration> latest;
 
   // Guarded by this.
-  private Census.@Nullable Report written;
+  private @Nullable List<MemoryDeclaration> written;
 
   public WorkersFile(Path directory, NodeName self, Ids ids) {
     this.ids = ids;
     this.self = self;
     workers = directory.resolve("workers-" + self + ".bin");
-    counts = directory.resolve("states-" + self + ".txt");
+    states = new StatesFile(directory, self);
   }
 
   public List<ProcessName> names() {
@@ -80,19 +75,24 @@ public final class WorkersFile {
     }
   }
 
+  /** Call it before the first survey. */
+  public void attach(MemoryStore store) {
+    states.attach(store);
+  }
+
   /**
-   * The first call that succeeds gives the store what the files have, and returns true. Each call
-   * saves the report in the background.
+   * Surveys the store, and saves the result in the background. The first call that succeeds gives
+   * the store the workers of the file, and returns true.
    */
-  public boolean update(Census census, Census.Report report, long nowMicros) throws StoreException {
-    Saved last = latest;
+  public boolean update(Census census, long nowMicros) throws StoreException {
+    Census.Report report = states.survey(census, nowMicros);
+    List<MemoryDeclaration> last = latest;
     if (last == null) {
       restoreWorkers(census);
-      reportLoss(census, report);
+      report = states.survey(census, nowMicros);
     }
-    Census.Report current = last == null ? census.survey(nowMicros) : report;
-    latest = new Saved(current, nowMicros);
-    if (last == null || !last.report.equals(current)) {
+    latest = report.declared();
+    if (!report.declared().equals(last)) {
       var _ = saving.start();
     }
     return last == null;
@@ -100,6 +100,7 @@ public final class WorkersFile {
 
   public void close() {
     save();
+    states.save();
   }
 
   // Reading
@@ -134,10 +135,7 @@ public final class WorkersFile {
     census.revive(others, Optional.of(Row.NO_STATE));
     names = running;
     if (Files.exists(workers)) {
-      LOG.info(
-          "read {} workers from {}: those that no other node knows start without their state",
-          running.size(),
-          workers);
+      LOG.info("read {} workers from {}", running.size(), workers);
     }
   }
 
@@ -152,33 +150,8 @@ public final class WorkersFile {
     return frame.getUpdate().getEntriesList();
   }
 
-  private void reportLoss(Census census, Census.Report report) throws StoreException {
-    if (!Files.exists(counts)) {
-      return;
-    }
-    try {
-      List<String> words = Splitter.on(' ').splitToList(Files.readString(counts).strip());
-      if (words.size() != 5 || !words.getFirst().equals(FORMAT)) {
-        throw new IOException("other contents");
-      }
-      long[] numbers = words.stream().mapToLong(Long::parseLong).toArray();
-      long states = numbers[3];
-      if (numbers[1] < report.born() && states > 0) {
-        LOG.warn(
-            "all nodes were stopped: {} states ({} bytes) were lost, as counted at {}. "
-                + "Their workers start empty. A database keeps states (roster.store)",
-            states,
-            numbers[4],
-            Instant.ofEpochSecond(numbers[2] / 1_000_000));
-        census.reportLoss(states, numbers[2]);
-      }
-    } catch (IOException | NumberFormatException e) {
-      setAside(counts, "counts of states", e.toString());
-    }
-  }
-
   /** The next save would replace it. */
-  private static void setAside(Path file, String expected, String got) {
+  static void setAside(Path file, String expected, String got) {
     Path aside = file.resolveSibling(file.getFileName() + ".unread");
     LOG.warn("{}: expected {}, got: {}; moving it to {}", file, expected, got, aside.getFileName());
     try {
@@ -191,21 +164,13 @@ public final class WorkersFile {
   // Writing
 
   private synchronized void save() {
-    Saved next = latest;
-    if (next == null || next.report.equals(written)) {
-      return;
-    }
-    Census.Report report = next.report;
-    if (written == null || !written.declared().equals(report.declared())) {
+    List<MemoryDeclaration> next = latest;
+    if (next != null && !next.equals(written)) {
       var frame = FleetFrame.newBuilder();
-      frame.getUpdateBuilder().addAllEntries(Lists.transform(report.declared(), this::entryOf));
-      replace(workers, frame.build().toByteString());
+      frame.getUpdateBuilder().addAllEntries(Lists.transform(next, this::entryOf));
+      replace(workers, frame.build().toByteArray());
+      written = next;
     }
-    long states = report.states() + report.lostAtStop(); // until that loss is accepted
-    String line =
-        FORMAT + " " + Longs.join(" ", report.born(), next.micros, states, report.bytes());
-    replace(counts, ByteString.copyFromUtf8(line + "\n"));
-    written = report;
   }
 
   private DesiredEntry entryOf(MemoryDeclaration worker) {
@@ -224,9 +189,9 @@ public final class WorkersFile {
   }
 
   /** The arguments of workers may be confidential. */
-  private static void replace(Path file, ByteString contents) {
+  static void replace(Path file, byte[] contents) {
     try {
-      PrivateFiles.replace(file, contents.toByteArray());
+      PrivateFiles.replace(file, contents);
     } catch (IOException e) {
       LOG.warn("cannot write {}: {}", file, e.toString());
     }

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.query;
 
+import io.roster.node.fleet.internal.host.storage.MemoryStatus;
+import io.roster.node.fleet.internal.host.storage.MemoryHost;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
@@ -39,6 +41,18 @@ public final class StoreReader {
     }
     return read(store -> Optional.of(query.on(store)), Optional.<T>empty())
         .orElseThrow(() -> new IllegalStateException("node " + self + " has not joined the store"));
+  }
+
+  /** A list would silently lack the ids whose states are lost. */
+  void requireAllIds() {
+    // The status is cheap, but may be from before the loss was accepted.
+    if (source instanceof MemoryHost memory
+        && memory.status().filter(it -> it.isUsed() && it.lostPercent() > 0).isPresent()
+        && read(_ -> source.lacksStates(), false)) {
+      throw new IllegalStateException(
+          "cannot list ids, because states are missing from the memory store: "
+              + MemoryStatus.REMEDY);
+    }
   }
 
   /** Like {@link #read}, but a node that is joining returns {@code unknown}. */

@@ -42,6 +42,7 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
     checkLimit(limit);
     checkText("an id", after);
     checkText("a prefix", prefix);
+    reader.requireAllIds();
     String start = type + "/" + prefix;
     var ids = new ArrayList<String>();
     boolean isFirstPage = BY_BYTES.compare(after, prefix) < 0;
@@ -71,6 +72,7 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
     checkLimit(limit);
     checkText("an id", after);
     String label = Labels.tag(type, tag);
+    reader.requireAllIds();
     return reader
         .find(store -> store.labelled(label, type + "/" + after, limit), List.<ProcessName>of())
         .stream()

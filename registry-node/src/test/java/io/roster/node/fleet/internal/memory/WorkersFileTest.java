@@ -1,5 +1,8 @@
 package io.roster.node.fleet.internal.memory;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.core.identity.ProcessName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeName;
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a data directory tells a cluster after all of its nodes were stopped. */
 class WorkersFileTest {
 
+  private static final ProcessName ID = StoreUser.id(1);
+
   private final Path directory;
 
   WorkersFileTest(@TempDir Path directory) {
@@ -27,13 +32,18 @@ class WorkersFileTest {
 
   /** Starts a node with an empty store, lets it work, and stops it. */
   private Census.Report run(Consumer<StoreUser> work) throws StoreException {
-    StoreUser user = StoreUser.on("a", new LocalPartitions());
+    return run(new LocalPartitions(), work);
+  }
+
+  private Census.Report run(LocalPartitions side, Consumer<StoreUser> work) throws StoreException {
+    var user = new StoreUser("a", new StoreUser.Direct(side, Long.MAX_VALUE, 1));
     var file =
         new WorkersFile(directory, new NodeName("a"), (type, _, _) -> type.equals(StoreUser.TYPE));
-    var _ = file.update(user.store.census, user.survey(), StoreUser.nextMicros());
+    file.attach(user.store);
+    var _ = file.update(user.store.census, StoreUser.nextMicros());
     work.accept(user);
     Census.Report last = user.survey();
-    var _ = file.update(user.store.census, last, StoreUser.nextMicros());
+    var _ = file.update(user.store.census, StoreUser.nextMicros());
     file.close();
     return last;
   }
@@ -44,6 +54,58 @@ class WorkersFileTest {
 
     assertThat(run(user -> user.write(StoreUser.id(9), "x")).lostAtStop()).isEqualTo(5);
     assertThat(run(_ -> {}).lostAtStop()).isEqualTo(6);
+  }
+
+  @Test
+  void no_id_counts_as_new_until_the_loss_is_accepted() throws StoreException {
+    var _ = run(user -> user.write(ID, "x"));
+
+    var _ = run(user -> assertThat(user.load(ID).isLost()).isTrue());
+    var _ = run(WorkersFileTest::accept);
+
+    var _ = run(user -> assertThat(user.load(ID).isLost()).isFalse());
+  }
+
+  @Test
+  void a_store_that_a_node_with_an_empty_directory_has_founded_learns_of_the_loss()
+      throws StoreException {
+    var _ = run(user -> user.write(ID, "x"));
+    var side = new LocalPartitions();
+    StoreUser founder = StoreUser.on("b", side);
+
+    var _ = run(side, _ -> {});
+
+    assertThat(founder.load(ID).isLost()).isTrue();
+  }
+
+  @Test
+  void a_start_out_of_reach_of_the_others_leaves_no_loss_behind() throws StoreException {
+    var others = new LocalPartitions();
+    var _ = run(others, user -> user.write(ID, "x"));
+
+    assertThat(run(_ -> {}).lostPercent()).isEqualTo(100);
+
+    assertThat(run(others, _ -> {}))
+        .returns(0, Census.Report::lostPercent)
+        .returns(0L, Census.Report::lostAtStop);
+  }
+
+  @Test
+  void workers_that_are_deleted_or_store_no_state_are_no_loss() throws StoreException {
+    var _ =
+        run(
+            user -> {
+              user.write(ID, "x");
+              user.delete(ID);
+              user.declare(new ProcessName("unstored"), "");
+              user.write(new ProcessName("unstored"), Row.NO_STATE.toStringUtf8());
+            });
+
+    assertThat(run(_ -> {}).lostPercent()).isZero();
+  }
+
+  private static void accept(StoreUser user) {
+    assertThatCode(user.store.census::acceptLoss).doesNotThrowAnyException();
   }
 
   @Test

@@ -83,6 +83,7 @@ public final class MemoryHost implements StoreHost {
   private NodeTable.Side side = NodeTable.Side.NONE;
   private boolean isSurveying;
   private boolean isOutdated;
+  private boolean hadRows;
   private long surveyNanos;
   private long declarations;
   private OptionalLong failingSince = OptionalLong.empty();
@@ -113,6 +114,7 @@ public final class MemoryHost implements StoreHost {
     this.onKept = onKept;
     this.use = use;
     isJoining = !conversion.isFinished();
+    file.ifPresent(it -> it.attach(store));
     partitions = store.partitions();
     partitions.holdWhile(() -> isJoining);
     demand = partitions.demand();
@@ -132,9 +134,13 @@ public final class MemoryHost implements StoreHost {
     demand.require();
     if (demand.wasDormant()) {
       loop.execute(() -> {}); // ends its rest
-      BooleanSupplier isFound = () -> isClosed || store.census.report().isPresent();
-      var _ = Waits.pollUninterruptibly(isFound, MemoryClient.RETRY_DELAY, START_WAIT);
+      awaitStore();
     }
+  }
+
+  private void awaitStore() {
+    BooleanSupplier isFound = () -> isClosed || store.census.report().isPresent();
+    var _ = Waits.pollUninterruptibly(isFound, MemoryClient.RETRY_DELAY, START_WAIT);
   }
 
   @Override
@@ -238,6 +244,7 @@ public final class MemoryHost implements StoreHost {
     if (demand.isDormant()) {
       return;
     }
+    awaitStore(); // a node can be ready before
     Optional<String> refusal = store.census.eras.refusal();
     if (refusal.isPresent()) {
       throw new IllegalStateException("cannot accept a loss: " + refusal.get());
@@ -246,6 +253,7 @@ public final class MemoryHost implements StoreHost {
       var _ = store.census.survey(ShardLoop.nowMicros(), true); // it may find further losses
       store.census.acceptLoss();
       var _ = store.census.survey(ShardLoop.nowMicros());
+      loop.execute(() -> isOutdated = true);
     } catch (StoreException e) {
       throw new IllegalStateException("cannot reach the store: " + e.getMessage(), e);
     }
@@ -293,6 +301,9 @@ public final class MemoryHost implements StoreHost {
     boolean isUsable = !partitions.side().nodes().isEmpty();
     NodeTable.Side now = store.side();
     isOutdated |= !now.equals(side) || declarations != directory.declarations();
+    boolean hasRows = partitions.localBytes() > 0;
+    isOutdated |= hasRows && !hadRows; // the data directory should soon know of the first state
+    hadRows = hasRows;
     side = now;
     declarations = directory.declarations();
     boolean isSettled = !isOutdated && !now.nodes().isEmpty() && !isJoining;
@@ -336,15 +347,24 @@ public final class MemoryHost implements StoreHost {
 
   /** Returns whether the store has just got the workers of the file. */
   private synchronized boolean surveyAndSave() throws StoreException {
-    Census.Report report = store.census.survey(ShardLoop.nowMicros());
-    return file.isPresent() && file.get().update(store.census, report, ShardLoop.nowMicros());
+    if (file.isPresent()) {
+      return file.get().update(store.census, ShardLoop.nowMicros());
+    }
+    var _ = store.census.survey(ShardLoop.nowMicros());
+    return false;
   }
 
   private void onReport(Census.Report report) {
     if (use.isUsed(report) || report.bytes() > 0) {
       demand.require(); // also when no node with their types is up
     }
-    if (use.isUsed(report) && report.lost() > lost) {
+    if (report.lostAtStop() > 0 && report.lost() > lost) {
+      LOG.warn(
+          "{}: {}, so calls to workers fail: {}",
+          loop.self().name(),
+          MemoryStatus.missing(report.lostAtStop()),
+          MemoryStatus.REMEDY);
+    } else if (use.isUsed(report) && report.lost() > lost) {
       LOG.warn(
           "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",
           loop.self().name(),
