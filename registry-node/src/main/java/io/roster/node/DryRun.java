@@ -1,6 +1,5 @@
 package io.roster.node;
 
-import io.roster.node.internal.StoreFile;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.identity.NodeId;
@@ -26,6 +25,7 @@ import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
 import io.roster.node.internal.GossipSetup;
+import io.roster.node.internal.StoreFile;
 import io.roster.node.internal.VoterDirectory;
 import io.roster.worker.RosterModule;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.roster.node;
 
-import io.roster.node.internal.StoreFile;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.carrier.Carriers;
@@ -45,6 +44,7 @@ import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.RebalancingNode;
 import io.roster.node.internal.StopStack;
+import io.roster.node.internal.StoreFile;
 import io.roster.node.internal.VoterDirectory;
 import io.roster.node.internal.arbiter.Arbiter;
 import io.roster.node.names.ForwardingNameStore;

@@ -1,23 +1,23 @@
 package io.roster.node;
 
-import io.roster.worker.RosterModule;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import java.nio.file.Path;
-import java.time.Duration;
-import io.roster.core.server.CallResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.Durability;
+import io.roster.worker.RosterModule;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Nobody gets the memory store, or empty states, by accident. */
 class ChosenStoreIT {

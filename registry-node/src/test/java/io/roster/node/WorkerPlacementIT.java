@@ -130,7 +130,8 @@ class WorkerPlacementIT {
   }
 
   @Test
-  void workers_start_again_without_state_once_the_loss_by_a_stop_of_all_nodes_is_accepted() throws Exception {
+  void workers_start_again_without_state_once_the_loss_by_a_stop_of_all_nodes_is_accepted()
+      throws Exception {
     var names = List.of(new ProcessName("w0"), new ProcessName("w1"), new ProcessName("w2"));
     var first = startTwo();
     for (var name : names) {

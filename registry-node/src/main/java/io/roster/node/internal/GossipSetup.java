@@ -135,7 +135,29 @@ public final class GossipSetup implements AutoCloseable {
       HostPort address = HostPort.of(voter.get().gossipAddress());
       throw new IOException(copyRefusal(options.name(), "at " + address));
     }
+    if (table.isPresent()) {
+      requireNoNamesakeElsewhere(incarnations, table.get(), choice.id());
+    }
     return choice.id();
+  }
+
+  /** A backup of the database has the addresses of the running nodes. */
+  private void requireNoNamesakeElsewhere(Incarnations incarnations, NodeTable rows, NodeId self)
+      throws IOException {
+    Optional<Namesake> namesake =
+        incarnations
+            .choose(self.name(), Optional.empty(), findSeeds(), VOTER_TIMEOUT)
+            .last()
+            .filter(Member::isUp)
+            .map(it -> new Namesake(it, () -> incarnations.answers(it, VOTER_TIMEOUT)))
+            .filter(it -> it.answers().getAsBoolean());
+    try {
+      if (namesake.isPresent()) {
+        namesake.get().requireIn(rows, self);
+      }
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /** Tells the operator of a copy what to do. {@code which} identifies the real voter. */
@@ -229,8 +251,8 @@ public final class GossipSetup implements AutoCloseable {
   }
 
   /**
-   * {@link #chooseId} does not ask the store's seeds: another cluster may have such an address now,
-   * and its refusal must not stop the start.
+   * {@link #chooseId} ignores a refusal by the store's seeds: another cluster may have such an
+   * address now.
    */
   private List<InetSocketAddress> findSeeds() {
     var all = new LinkedHashSet<>(seeds.find());

@@ -1,23 +1,25 @@
 package io.roster.testkit.operations;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.roster.node.config.NodeOptions;
 import static io.roster.testkit.operations.OperatedNodes.BUSY;
 import static io.roster.testkit.operations.OperatedNodes.TIMEOUT;
 import static io.roster.testkit.operations.OperatedNodes.eventually;
 import static io.roster.testkit.operations.OperatedNodes.sqlite;
 import static io.roster.testkit.operations.OperatedNodes.use;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes whose store is wrong, or is not the store of their cluster. */
 @Tag("slow")
@@ -110,6 +113,36 @@ class WrongStoreIT {
     return NodeOptions.loopback("a")
         .withDataDirectory(folder)
         .withStore(store.equals("memory") ? store : sqlite(folder.resolve(store)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"trial", "a"})
+  void a_node_on_a_backup_stops_even_if_it_has_the_name_of_a_running_one(
+      String name, @TempDir Path folder) throws Exception {
+    var a = nodes.start("a", sqlite(folder.resolve("live.db")));
+    use(a, BUSY, 20);
+    try (var live = DriverManager.getConnection(sqlite(folder.resolve("live.db")));
+        var statement = live.createStatement()) {
+      statement.execute("VACUUM INTO '" + folder.resolve("backup.db") + "'");
+    }
+    var options = NodeOptions.loopback(name).withStore(sqlite(folder.resolve("backup.db")));
+
+    assertThatThrownBy(() -> RosterNode.start(options, BUSY).close())
+        .hasMessageContaining("To try out a backup");
+
+    for (int id = 0; id < 20; id++) {
+      var call = a.worker(BUSY, Integer.toString(id)).call(OperatedNodes.Add::new, TIMEOUT);
+      assertThat(call.orElseThrow()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void a_node_on_the_live_database_replaces_its_namesake(@TempDir Path folder) throws Exception {
+    var before = nodes.start("a", sqlite(folder.resolve("live.db")));
+
+    var _ = nodes.launch("a", sqlite(folder.resolve("live.db")));
+
+    assertThat(before.replaced()).succeedsWithin(TIMEOUT);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallFailure;
 import io.roster.junit.internal.InMemoryDatabase;
@@ -11,6 +12,8 @@ import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.testkit.sim.Simulation;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -164,6 +167,53 @@ class WorkingSideTest {
     assertThat(backup.headers()).isEmpty();
     assertThat(world.database.headers()).isEqualTo(before);
     assertThat(added.isRefused).isTrue();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void a_fresh_backup_is_recognized_too_and_its_node_forwards_no_call(long seed) {
+    ShardsSim world = cluster(3, seed);
+    List<Ownership> before = world.database.headers();
+    InMemoryDatabase backup = backUp(world);
+
+    var _ = world.join();
+    SimShardNode added = world.nodes().getLast();
+    added.database = backup;
+
+    assertThat(world.readAll(List.of(added))).noneMatch(read -> read.isAnswered);
+    world.simulation.runFor(Duration.ofSeconds(15));
+    assertThat(backup.headers()).isEmpty();
+    assertThat(world.database.headers()).isEqualTo(before);
+    assertThat(added.isRefused).isTrue();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void a_node_on_a_backup_takes_nothing_while_the_live_database_is_away(long seed) {
+    ShardsSim world = cluster(3, seed);
+    InMemoryDatabase backup = backUp(world);
+    world.nodes().forEach(node -> node.storeCuts++);
+    world.simulation.runFor(Duration.ofSeconds(5));
+
+    var _ = world.join();
+    SimShardNode added = world.nodes().getLast();
+    added.database = backup;
+    world.simulation.runFor(Duration.ofSeconds(20));
+
+    assertThat(added.side().standing()).isEqualTo(Standing.JOINING);
+    assertThat(backup.headers()).isEmpty();
+  }
+
+  /** Copies the heartbeats and the side as they are now. */
+  private static InMemoryDatabase backUp(ShardsSim world) {
+    var backup = new InMemoryDatabase(world.database.id(), ShardsSim.SHARDS);
+    var reader = new NodeId(new NodeName("reader"), 1);
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    NodeTable.Roll roll = world.database.beat(new NodeTable.Presence(reader, address, Set.of(), 0));
+    world.database.leave(reader);
+    roll.nodes().forEach(backup::beat);
+    var _ = backup.choose(new NodeTable.Side(1, roll.side().nodes()));
+    return backup;
   }
 
   /** A node without voters decides as one of an older version does. */

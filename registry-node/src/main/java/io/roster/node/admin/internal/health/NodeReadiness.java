@@ -171,7 +171,12 @@ public final class NodeReadiness {
       case WORKING -> new Check("side", true, "it is among the nodes that run the workers");
       case JOINING ->
           new Check(
-              "side", false, store.problem().orElse("joining the nodes that run the workers"));
+              "side",
+              false,
+              store
+                  .problem()
+                  .orElse(
+                      "joining the nodes that run the workers, once their heartbeats show in its database"));
       case OUTSIDE -> new Check("side", false, "cut off from the nodes that run the workers");
     };
   }

@@ -22,7 +22,6 @@ import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
-import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
 import java.util.ArrayList;
 import java.util.List;

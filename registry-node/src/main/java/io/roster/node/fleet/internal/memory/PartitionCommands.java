@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal.memory;
 
-import io.roster.node.fleet.internal.store.Row;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Comparators;
@@ -8,6 +7,7 @@ import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.memory.PartitionCopy.Entry;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoredArgs;

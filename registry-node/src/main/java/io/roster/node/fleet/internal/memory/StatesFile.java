@@ -96,7 +96,9 @@ public final class StatesFile {
     Survey last = latest;
     var next = new Survey(count, report.bytes(), before);
     latest = next;
-    if (last == null || !contents(last).equals(contents(next)) || isPositive != count.states() > 0) {
+    if (last == null
+        || !contents(last).equals(contents(next))
+        || isPositive != count.states() > 0) {
       var _ = saving.start();
     }
     return report;

@@ -1,8 +1,6 @@
 package io.roster.node.fleet.internal.memory;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
@@ -18,7 +16,6 @@ import io.roster.proto.memory.wire.MemoryDeclaration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.roster.node.fleet.internal.query;
 
-import io.roster.node.fleet.internal.host.storage.MemoryStatus;
-import io.roster.node.fleet.internal.host.storage.MemoryHost;
 import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.host.storage.MemoryHost;
+import io.roster.node.fleet.internal.host.storage.MemoryStatus;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.store.StoreClient;

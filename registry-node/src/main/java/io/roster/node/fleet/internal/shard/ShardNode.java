@@ -149,6 +149,8 @@ public final class ShardNode implements WorkingSide.Host {
   public void onMessage(NodeId from, ShardMessage message) {
     switch (message) {
       case ShardMessage.Types types -> balancer.onRings(placement.onTypes(from, types));
+      case ShardMessage.Owns _, ShardMessage.Learned _, ShardMessage.Gone _
+          when !host.side().sharesStore(from) -> {}
       case ShardMessage.Owns _, ShardMessage.Learned _ when !host.side().heeds(from) -> {}
       case ShardMessage.Offer offer when !host.side().heeds(from) -> {
         var _ = host.send(from, new ShardMessage.Declined(offer.ownership()));

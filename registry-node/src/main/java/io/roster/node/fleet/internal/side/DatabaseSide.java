@@ -8,18 +8,17 @@ import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * The side of a cluster with a database. Each node refreshes a row there, from which the {@link
- * Witness} chooses the working nodes.
+ * Witness} chooses the working nodes, and {@link SharedDatabase} recognizes a node on a backup.
  */
 public final class DatabaseSide implements WorkingSide {
 
@@ -35,30 +34,28 @@ public final class DatabaseSide implements WorkingSide {
     /** Lets gossip try a node that uses the store, and is no member. */
     void meet(NodeTable.Presence stranger);
 
-    /** An older node writes to another database with the same id, so one of the two is a copy. */
+    /** This node must stop, because the peer writes to another database with the same id. */
     void onOtherDatabase(NodeId peer);
   }
 
-  /** A crash of the database loses fewer beats than this. */
-  private static final int BEATS_LOST_MAX = 25;
-
-  /** How long the row of a peer may lack its beats, and a node may keep its shards outside. */
+  /** How long a node may keep its shards outside. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** What an older node has said about its row, and when. */
-  private record Claim(long beats, long nanos) {}
+  /** Each report restarts the two seconds after which a node of release 7 gives up. */
+  private static final long REPORT_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final Host host;
   private final Supplier<NodeTable> table;
   private final StoreClient store;
   private final Gossip gossip;
   private final Witness witness;
+  private final SharedDatabase shared;
 
   /** The other nodes that are up. */
   private final Set<NodeId> reached = new HashSet<>();
 
-  /** Those that this node has not found in its database. It opens nothing meanwhile. */
-  private final Map<NodeId, Claim> claims = new HashMap<>();
+  /** The nodes whose announcements this one has dropped. */
+  private final Set<NodeId> unheeded = ConcurrentHashMap.newKeySet();
 
   private volatile Standing standing = Standing.JOINING;
   private volatile boolean isStoreAway;
@@ -71,6 +68,7 @@ public final class DatabaseSide implements WorkingSide {
   private long storedBeats;
   private long beatNanos;
   private long outsideNanos;
+  private long reportNanos;
 
   /** An opening was refused because this node is not on the side. */
   private boolean awaitsRoll;
@@ -89,6 +87,8 @@ public final class DatabaseSide implements WorkingSide {
     this.gossip = gossip;
     this.host = host;
     witness = new Witness(host.self(), voters, host.nowNanos());
+    shared = new SharedDatabase(host.self());
+    reportNanos = host.nowNanos();
 
     beatNanos = host.nowNanos();
   }
@@ -129,7 +129,17 @@ public final class DatabaseSide implements WorkingSide {
 
   @Override
   public boolean heeds(NodeId peer) {
-    return true;
+    return !shared.hasWorked() || sharesStore(peer); // a new node needs the names to get ready
+  }
+
+  /** Without the database, a node can prove nothing, and still forwards calls. */
+  @Override
+  public boolean sharesStore(NodeId peer) {
+    if (shared.isProven(peer) || (isStoreAway && shared.hasWorked())) {
+      return true;
+    }
+    unheeded.add(peer);
+    return false;
   }
 
   @Override
@@ -139,7 +149,7 @@ public final class DatabaseSide implements WorkingSide {
 
   @Override
   public boolean mayOpen() {
-    return standing == Standing.WORKING && !awaitsRoll && claims.isEmpty();
+    return standing == Standing.WORKING && !awaitsRoll && !shared.isInDoubt();
   }
 
   @Override
@@ -163,13 +173,14 @@ public final class DatabaseSide implements WorkingSide {
 
   @Override
   public void onLinkUp(NodeId peer) {
-    host.send(peer, new SideMessage.Beats(isStoreAway ? 0 : storedBeats));
+    host.send(peer, new SideMessage.Beats(isStoreAway || !shared.hasWorked() ? 0 : storedBeats));
   }
 
   @Override
   public void onLinkDown(NodeId peer) {
 
-    claims.remove(peer);
+    shared.onLinkDown(peer);
+    unheeded.remove(peer);
   }
 
   @Override
@@ -182,11 +193,11 @@ public final class DatabaseSide implements WorkingSide {
   }
 
   private void onBeats(NodeId peer, long count) {
-    if (count > BEATS_LOST_MAX
-        && peer.incarnation() < host.self().incarnation()
-        && host.peers().contains(peer)) {
-      claims.put(peer, new Claim(count - BEATS_LOST_MAX, host.nowNanos()));
-      beatSoon();
+    if (host.peers().contains(peer)) {
+      shared.onBeats(peer, count, host.nowNanos());
+      if (shared.isInDoubt()) {
+        beatSoon();
+      }
     }
   }
 
@@ -216,8 +227,13 @@ public final class DatabaseSide implements WorkingSide {
         roll -> {
           awaitsRoll = false;
           storedBeats = own.beats();
-          checkClaims(roll, askedNanos);
-          witness.onRoll(withoutDeparted(roll), reached, host.nowNanos()).ifPresent(this::propose);
+          shared.onRoll(roll, reached);
+          shared.onOtherDatabases(askedNanos).forEach(gossip::onOtherDatabase);
+          exchangeBeats();
+          witness
+              .onRoll(withoutDeparted(roll), reached, host.nowNanos())
+              .filter(next -> shared.mayStore(next.nodes(), reached))
+              .ifPresent(this::propose);
           List<NodeTable.Presence> strangers = witness.strangers(host.nowNanos());
           hasStrangers = !strangers.isEmpty();
           strangers.forEach(gossip::meet);
@@ -230,16 +246,16 @@ public final class DatabaseSide implements WorkingSide {
     return new NodeTable.Roll(rows, roll.side());
   }
 
-  private void checkClaims(NodeTable.Roll roll, long askedNanos) {
-    for (NodeTable.Presence row : roll.nodes()) {
-      claims.computeIfPresent(row.node(), (_, claim) -> row.beats() >= claim.beats ? null : claim);
+  /** A node of release 7 reports its beats only on a new link, or if it is asked to resend. */
+  private void exchangeBeats() {
+    boolean isDue = host.nowNanos() - reportNanos >= REPORT_NANOS;
+    reportNanos = isDue ? host.nowNanos() : reportNanos;
+    for (NodeId peer : host.peers()) {
+      if (shared.isProven(peer) ? unheeded.remove(peer) : isDue) {
+        onLinkUp(peer);
+        host.askToResend(peer);
+      }
     }
-    claims.forEach(
-        (peer, claim) -> {
-          if (askedNanos - claim.nanos >= PATIENCE_NANOS) {
-            gossip.onOtherDatabase(peer);
-          }
-        });
   }
 
   private void propose(NodeTable.Side next) {
@@ -247,6 +263,7 @@ public final class DatabaseSide implements WorkingSide {
         _ -> table.get().choose(next),
         stored -> {
           witness.onSide(stored);
+          shared.onSide(stored.nodes());
           host.peers().forEach(peer -> host.send(peer, new SideMessage.SideChanged()));
         });
   }

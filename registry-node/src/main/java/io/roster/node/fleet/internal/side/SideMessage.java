@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.side;
 /** What the {@link WorkingSide}s of two nodes tell each other. */
 public sealed interface SideMessage {
 
-  /** How often the sender has refreshed its row. Zero while it cannot. */
+  /** How often the sender has refreshed its row. Zero while it cannot, and before it has worked. */
   record Beats(long count) implements SideMessage {}
 
   /**

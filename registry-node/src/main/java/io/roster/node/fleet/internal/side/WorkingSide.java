@@ -83,6 +83,11 @@ public interface WorkingSide extends SideScope {
   /** Whether to believe what a node announces. If not, it is asked to repeat that later. */
   boolean heeds(NodeId peer);
 
+  /** Like {@link #heeds}, for all news of shards: false if the node may be on a backup. */
+  default boolean sharesStore(NodeId peer) {
+    return true;
+  }
+
   // Inputs, on the node's thread
 
   /** Nothing is opened before this, because the cluster may have another store. */

@@ -1,12 +1,12 @@
 package io.roster.node.fleet.internal.memory;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
-import io.roster.node.fleet.internal.store.Row;
-import io.roster.core.identity.ProcessName;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
 import io.roster.junit.internal.LocalPartitions;
+import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.fleet.DesiredEntry;
 import io.roster.proto.fleet.DesiredStatus;

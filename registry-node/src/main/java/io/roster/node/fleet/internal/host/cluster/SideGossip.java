@@ -40,6 +40,6 @@ public record SideGossip(Membership membership, Nodes.Network network, StoreIden
 
   @Override
   public void onOtherDatabase(NodeId peer) {
-    identity.onOtherStore(peer, "another copy of that database");
+    identity.onCopy(peer);
   }
 }

@@ -18,22 +18,27 @@ public record StoreIdentity(NodeId self, Optional<Database> database, Consumer<S
     return database.map(Database::id).orElse(MEMORY);
   }
 
-  /** A peer has another id. */
+  /** A peer with another id would run the same workers from empty states, so the younger stops. */
   void onOtherId(NodeId peer, String id) {
     String other = database.isEmpty() ? "a database" : "another database";
-    onOtherStore(peer, id.equals(MEMORY) ? MEMORY : other);
-  }
-
-  /** A node with another store would run the same ids from empty states, so the younger stops. */
-  void onOtherStore(NodeId peer, String theirs) {
-    String ours = database.map(Database::location).orElse(MEMORY);
-    String problem =
-        "expected the same store (roster.store) on all nodes, got: %s on node %s, and %s on node %s"
-            .formatted(ours, self.name(), theirs, peer.name());
+    String problem = describe(peer, id.equals(MEMORY) ? MEMORY : other);
     if (peer.incarnation() < self.incarnation()) {
       stopNode.accept(problem);
     } else {
       LOG.warn("{}; node {} gets no workers", problem, peer.name());
     }
+  }
+
+  /** The peer has worked first, on a database with the same id. One of the two is a backup. */
+  void onCopy(NodeId peer) {
+    stopNode.accept(
+        describe(peer, "another copy of that database")
+            + ". To try out a backup, use another cluster secret");
+  }
+
+  private String describe(NodeId peer, String theirs) {
+    String ours = database.map(Database::location).orElse(MEMORY);
+    return "expected the same store (roster.store) on all nodes, got: %s on node %s, and %s on node %s"
+        .formatted(ours, self.name(), theirs, peer.name());
   }
 }
