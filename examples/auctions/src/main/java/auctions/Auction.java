@@ -21,7 +21,6 @@ record Auction(WorkerContext worker, BidRules rules)
               Auction.class,
               worker -> new Auction(worker, worker.provided(BidRules.class)))
           .withExactlyOnce()
-          .withStoreOnChange()
           .withTags(state -> state.open() ? Set.of(OPEN_TAG) : Set.of());
 
 

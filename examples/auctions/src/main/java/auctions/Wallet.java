@@ -10,7 +10,7 @@ import io.roster.worker.WorkerType;
 record Wallet(WorkerContext worker) implements Worker<Long, Wallet.Message> {
 
   static final WorkerType<Long, Message, String> TYPE =
-      WorkerType.perId("wallet", Wallet.class, Wallet::new).withExactlyOnce().withStoreOnChange();
+      WorkerType.perId("wallet", Wallet.class, Wallet::new).withExactlyOnce();
 
   sealed interface Message {}
 

@@ -21,6 +21,12 @@ import java.util.function.BiFunction;
  * a timeout or a network split, so make them idempotent with {@link JobContext#key}. A job is given
  * up when three of its attempts have ended with their node.
  *
+ * <p>The jobs of a worker end when it is deleted or expires, unless their type has {@link
+ * #withKeepOnDelete}. No further attempt starts, and no message of these jobs reaches the worker,
+ * even if its id is created again. An attempt that is running may still have its effect. So each
+ * attempt first asks the worker, which wakes it, and holds its place for up to 10 s meanwhile. The
+ * jobs of a worker that does not reply skip their turns.
+ *
  * <p>An attempt has a virtual thread, on up to 256 carriers that only jobs use. Without {@code
  * --add-opens java.base/java.lang=ALL-UNNAMED}, it has a platform thread, whose interrupt does not
  * end a read from a {@code Socket}.
@@ -143,17 +149,16 @@ public final class JobType<I, M> implements RosterModule {
   }
 
   /**
-   * Ends the jobs of a worker when it is deleted or expires. No further attempt starts, and no
-   * message of these jobs reaches the worker, even if its id is created again. An attempt that is
-   * running may still have its effect. Each attempt first asks the worker, which wakes it.
-   *
-   * <p>By default, a job outlasts its worker, and its result creates a deleted id again.
-   *
-   * <p>An attempt holds its place for up to 10 s while it asks its worker. The jobs of a worker
-   * that does not reply skip their turns.
+   * Lets the jobs go on after their worker is deleted or has expired, as a farewell mail must. The
+   * message of such a job goes to a new worker with that id, and stores it if it changes the state.
    */
+  public JobType<I, M> withKeepOnDelete() {
+    return with(policy.withCancelOnDelete(false));
+  }
+
+  /** Reverses {@link #withKeepOnDelete}. This is the default. */
   public JobType<I, M> withCancelOnDelete() {
-    return with(policy.withCancelOnDelete());
+    return with(policy.withCancelOnDelete(true));
   }
 
   /** Runs the jobs only on nodes with this role in {@code roster.roles}. Others can start them. */

@@ -31,7 +31,10 @@ public interface WorkerContext extends Workers {
   /** A reference to whichever server owns a global name at each use. */
   <M> ServerRef<M> ref(String name);
 
-  /** Timer actions must not block. To get a message instead, use {@link #sendAfter}. */
+  /**
+   * Timer actions must not block. The worker is not passivated while one is pending. To get a
+   * message instead, use {@link #sendAfter}.
+   */
   Timers timers();
 
   /** The worker's current process, for monitors, links and sends. Use it only in that process. */
@@ -40,17 +43,18 @@ public interface WorkerContext extends Workers {
   }
 
   /**
-   * Sends one of the worker's messages to the worker after {@code delay}. The timer ends with the
-   * process: {@link #schedule} sets one that lasts.
+   * Sends one of the worker's messages to the worker after {@code delay}. The worker is not
+   * passivated meanwhile, but the timer ends if it moves or restarts: {@link #schedule} sets one
+   * that lasts.
    */
   default Timers.Scheduled sendAfter(Duration delay, Object message) {
     return self().sendAfter(delay, self().pid(), message);
   }
 
   /**
-   * Subscribes the worker's process to a topic, until it exits. Publications of the worker's
-   * message type go to {@code handle}, and others to {@code handleSignal}. {@link
-   * WorkerType#withTopics} makes a subscription that lasts.
+   * Subscribes the worker's process to a topic, until it exits. It is not passivated meanwhile.
+   * Publications of the worker's message type go to {@code handle}, and others to {@code
+   * handleSignal}. {@link WorkerType#withTopics} makes a subscription that lasts.
    */
   default void subscribe(String topic) {
     throw new UnsupportedOperationException("expected the context of a node, got: " + this);
@@ -97,7 +101,8 @@ public interface WorkerContext extends Workers {
    * state, so it does not run if the handler throws.
    *
    * <p>The job's result or final failure comes back as a reliable send, in no order with those of
-   * other jobs. It creates this id again if that was deleted or has expired meanwhile.
+   * other jobs. The job ends when this worker is deleted, so a handler that starts one and deletes
+   * the worker fails, unless the type has {@link JobType#withKeepOnDelete}.
    *
    * @param input has less than 1 MiB
    * @return the job's {@linkplain JobContext#key key}

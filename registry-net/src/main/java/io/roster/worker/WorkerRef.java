@@ -35,13 +35,12 @@ public interface WorkerRef<M> {
   String name();
 
   /**
-   * A reference whose calls have this idempotency key. The worker applies the first, and replies to
-   * all others with that call's reply, whatever their message and caller. A call whose handler has
-   * thrown does not count. A key belongs to the worker, so use each for one kind of message.
+   * A reference whose calls have this idempotency key. The worker applies the first, and gives its
+   * reply to each repeat, from any caller. A call whose handler has thrown does not count.
    *
-   * <p>A key that is used again for another request causes one warning for each type, and a {@link
-   * ClassCastException} if the reply type differs. {@link WorkerType#withStrictKeys} refuses such a
-   * call.
+   * <p>A call with another message fails with {@code NotSent}, and so does one whose message cannot
+   * be encoded. Messages are compared by a hash of their encoding, without reply handles and
+   * without the order in sets and maps. So a repeat must not contain a new timestamp or random id.
    *
    * @param key 1 to 255 characters
    * @throws UnsupportedOperationException without {@link WorkerType#withExactlyOnce}

@@ -61,7 +61,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Optional<String> role = Optional.empty();
     Optional<Duration> idleTimeout = Optional.empty();
     Optional<Duration> keysKept = Optional.empty();
-    boolean hasStrictKeys;
+
     int outboxMax = 1_000;
     Traits.Retries retries = Traits.Retries.DEFAULT;
     Optional<Function<S, ? extends Collection<String>>> tags = Optional.empty();
@@ -89,7 +89,6 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Traits<S> traits() {
       return new Traits<>(
           keysKept,
-          hasStrictKeys,
           outboxMax,
           retries,
           tags,
@@ -152,9 +151,10 @@ public final class WorkerType<S, M, A> implements RosterModule {
    * worker. After two minutes without a message, the worker is passivated: its process exits and
    * its state stays stored. The next message starts it again, as it does after its node has failed.
    *
-   * <p>Messages of its own timers keep a worker active. Calls that still wait for a reply fail at
-   * the passivation. A call after the deletion of an id starts a new worker, but a cast that
-   * arrives during the exit is lost.
+   * <p>A worker is not passivated while it has a timer, a subscription, a monitor, a link, a group,
+   * a lock or a further name, which would end with its process. Calls that still wait for a reply
+   * fail at the passivation. A call after the deletion of an id starts a new worker, but a cast
+   * that arrives during the exit is lost. A message that changes nothing stores no new id.
    *
    * @param alias as for {@link #of}
    * @param factory creates the server each time the worker starts on a node
@@ -319,16 +319,9 @@ public final class WorkerType<S, M, A> implements RosterModule {
     return with(next -> next.keysKept = Optional.of(keysKept));
   }
 
-  /**
-   * Refuses a call with {@code NotSent} if its {@linkplain WorkerRef#withKey key} is remembered for
-   * another request. By default, such a call gets the first reply. Keys need {@link
-   * #withExactlyOnce}.
-   *
-   * <p>Requests are compared by a hash of their encoding, without reply handles and without the
-   * order in sets and maps. So a repeat must not contain a new timestamp or random id.
-   */
+  /** Changes nothing: every type refuses a {@linkplain WorkerRef#withKey key} that is reused. */
   public WorkerType<S, M, A> withStrictKeys() {
-    return with(next -> next.hasStrictKeys = true);
+    return this;
   }
 
   /**
@@ -407,10 +400,12 @@ public final class WorkerType<S, M, A> implements RosterModule {
   }
 
   /**
-   * Stores a new id only when its state differs from the initial one, or it sets a durable timer.
-   * By default, any message creates the id.
+   * Never stores a new id whose state is the initial one, unless it has a durable timer or a job.
+   * By default, such an id is stored if it has {@linkplain #withTopics topics}, or if another call
+   * of {@link Worker#initialState} does not return an equal state.
    *
-   * <p>Until then the id does not exist, but it counts for {@link #withIdsMax} while it runs.
+   * <p>An id that is not stored does not exist, but it counts for {@link #withIdsMax} while it
+   * runs.
    */
   public WorkerType<S, M, A> withStoreOnChange() {
     requirePerId();

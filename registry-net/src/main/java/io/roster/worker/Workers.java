@@ -47,7 +47,12 @@ public interface Workers {
     throw new UnsupportedOperationException("expected a node or a client, got: " + this);
   }
 
-  /** Like {@link #ids}, for the ids whose stored state has a {@link WorkerType#withTags tag}. */
+  /**
+   * Like {@link #ids}, for the ids whose stored state has a {@link WorkerType#withTags tag}. The
+   * first search of a node adds the tags that a deploy has changed, and waits up to 20 s for that.
+   *
+   * @throws IllegalStateException if stored ids still lack their tags
+   */
   default List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
     throw new UnsupportedOperationException("expected a node or a client, got: " + this);
   }

@@ -27,7 +27,6 @@ import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,40 +89,40 @@ final class LocalValues implements LocalCodec<CodecException> {
       // The first occurrence of a shared object needs a mark too.
       snapshot = new StateWriter(bytesMax, snapshot, shared).write(body, state);
     }
-    boolean needsLoadCheck = onLoad != null || writer.needsLoadCheck();
+
     if (!writer.losses().isEmpty()) {
-      return new LossyState(snapshot, writer.losses(), needsLoadCheck);
+      return new LossyState(snapshot, writer.losses());
     }
-    if (needsLoadCheck && !isSame(snapshot, before)) {
+    if ((onLoad != null || writer.needsLoadCheck()) && !isSame(snapshot, before)) {
       checkLoad(body, state, snapshot.origin != null, onLoad);
     }
     return snapshot;
   }
 
   @Override
-  public List<String> checkLosses(
+  public void checkLosses(
       Type type,
       Snapshot snapshot,
       Function<Alias, ReplyTo<?>> replies,
       UnaryOperator<Object> onLoad)
       throws CodecException {
     if (!(snapshot instanceof LossyState lossy)) {
-      return List.of();
+      return;
     }
     var lost = LinkedHashMultiset.create(lossy.losses());
-    if (lossy.needsLoadCheck()) {
-      Object loaded;
-      try {
-        loaded = onLoad.apply(loadState(type, lossy.bytes(), replies));
-      } catch (Throwable e) {
-        throw UserCode.failure("loading it again", Kind.NOT_ENCODABLE, e);
-      }
-      if (snapshot(type, loaded, null, Integer.MAX_VALUE, null) instanceof LossyState rebuilt
-          && rebuilt.size() == lossy.size()) {
-        rebuilt.losses().forEach(lost::remove);
-      }
+    Object loaded;
+    try {
+      loaded = onLoad.apply(loadState(type, lossy.bytes(), replies));
+    } catch (Throwable e) {
+      throw UserCode.failure("loading it again", Kind.NOT_ENCODABLE, e);
     }
-    return lost.stream().map(LossyState.Loss::description).distinct().toList();
+    if (snapshot(type, loaded, null, Integer.MAX_VALUE, null) instanceof LossyState rebuilt
+        && rebuilt.size() == lossy.size()) {
+      rebuilt.losses().forEach(lost::remove);
+    }
+    if (!lost.isEmpty()) {
+      throw lost.iterator().next().refusal();
+    }
   }
 
   private static boolean isSame(StatePart snapshot, @Nullable StatePart before) {

@@ -90,6 +90,7 @@ public final class Nodes {
     AtomicBoolean isActive = monitors.remove(pid);
     if (isActive != null) {
       isActive.set(false);
+      system.removeOnExit(pid, exitHook);
     }
   }
 

@@ -19,7 +19,7 @@ public record JobPolicy(
           Duration.ofMinutes(10),
           Optional.empty(),
           false,
-          false);
+          true);
 
   public JobPolicy withRunningMax(int max) {
     return new JobPolicy(max, retries, timeout, role, abandonsAtTimeout, cancelsOnDelete);
@@ -42,7 +42,7 @@ public record JobPolicy(
     return new JobPolicy(runningMax, retries, timeout, role, true, cancelsOnDelete);
   }
 
-  public JobPolicy withCancelOnDelete() {
-    return new JobPolicy(runningMax, retries, timeout, role, abandonsAtTimeout, true);
+  public JobPolicy withCancelOnDelete(boolean cancels) {
+    return new JobPolicy(runningMax, retries, timeout, role, abandonsAtTimeout, cancels);
   }
 }

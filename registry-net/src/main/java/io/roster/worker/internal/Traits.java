@@ -12,11 +12,11 @@ import java.util.function.Function;
  * What a type stores beside its workers' states. See the methods of {@code WorkerType}.
  *
  * @param keysKept present if calls are applied exactly once
+ * @param storesOnChange whether an initial state is never stored
  * @param migrations by the version that they read
  */
 public record Traits<S>(
     Optional<Duration> keysKept,
-    boolean hasStrictKeys,
     int outboxMax,
     Retries retries,
     Optional<Function<S, ? extends Collection<String>>> tags,

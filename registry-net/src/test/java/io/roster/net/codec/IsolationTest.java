@@ -11,9 +11,11 @@ import java.math.BigDecimal;
 import java.time.Month;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,23 +110,48 @@ class IsolationTest {
   }
 
   @Test
-  void any_comparator_is_copied_but_only_its_order_is_sent() throws Exception {
+  void any_comparator_is_copied_but_not_sent() {
     var names = new TreeSet<>(Comparator.comparingInt(String::length));
     names.addAll(List.of("aaa", "z"));
 
     var copy = (Ranked) local.isolate(new Ranked(names));
-    var received =
-        (Named)
-            types.decode(
-                "names",
-                types.encode(new Named(names)).value(),
-                _ -> {
-                  throw new AssertionError("expected no reply handle");
-                });
 
     assertThat(copy.names()).isNotSameAs(names);
     assertThat(copy.names().comparator()).isSameAs(names.comparator());
-    assertThat(received.names()).containsExactly("z", "aaa");
-    assertThatThrownBy(() -> types.encode(new Ranked(names))).hasMessageContaining("comparator");
+    for (Object message : List.of(new Ranked(names), new Named(names), names, List.of(names))) {
+      assertThatThrownBy(() -> types.encode(message)).hasMessageContaining("comparator");
+      assertThatThrownBy(() -> local.pack(message)).hasMessageContaining("comparator");
+    }
+  }
+
+  record Rebuilt(SortedSet<String> names, ReplyTo<String> reply) {
+    Rebuilt {
+      var sorted = new TreeSet<>(Comparator.comparingInt(String::length));
+      sorted.addAll(names);
+      names = sorted;
+    }
+  }
+
+  @Test
+  void a_comparator_that_a_constructor_rebuilds_is_sent() throws Exception {
+    try (var system = ProcessSystem.local("a")) {
+      ReplyTo<String> reply = ReplyTo.of(system, new Alias(system.node(), 1));
+      TypeCodec codec = types.codecOf(Rebuilt.class);
+      var sent = new Rebuilt(new TreeSet<>(List.of("aaa", "z")), reply);
+
+      var received = (Rebuilt) codec.decode(codec.encode(sent), _ -> reply);
+      received.names().add("bb");
+
+      assertThat(received.names()).containsExactly("z", "bb", "aaa");
+    }
+  }
+
+  @Test
+  void an_access_order_that_would_be_lost_is_not_sent() {
+    Set<String> recent = Collections.newSetFromMap(new LinkedHashMap<>(16, 0.75f, true));
+
+    assertThatThrownBy(() -> types.encode(new Named(recent))).hasMessageContaining("access order");
+    assertThatThrownBy(() -> types.encode(new SnapshotTest.Recent()))
+        .hasMessageContaining("Recent");
   }
 }

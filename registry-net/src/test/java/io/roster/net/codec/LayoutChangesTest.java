@@ -18,11 +18,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -180,12 +184,10 @@ class LayoutChangesTest {
         plain(new Shortened("ann"), StringValue.of("ann")),
         plain(StringValue.of("ann"), new Shortened("ann")),
         plain(7, 7L),
-        plain(3L, LocalDate.ofEpochDay(3)),
         plain(URI.create("a:b"), "a:b"),
         plain("ann", "ann".getBytes(UTF_8)),
         plain(OptionalInt.of(7), OptionalLong.of(7)),
         plain(NOON, NOON.toOffsetDateTime()),
-        plain(NOON.toOffsetDateTime(), NOON.toLocalDateTime()),
         plain(Instant.ofEpochSecond(5), timestamp),
         plain(new FirstOfColliding("a"), new Colliding("a", 0)),
         plain(new Colliding("a", 7), new FirstOfColliding("a")),
@@ -317,6 +319,16 @@ class LayoutChangesTest {
         Arguments.of(Object.class, Shortened.class),
         Arguments.of(LaterEvent.class, Shortened.class),
         Arguments.of(LocalDate.class, Date.class),
+        Arguments.of(Long.class, LocalDate.class),
+        Arguments.of(LocalTime.class, Long.class),
+        Arguments.of(Long.class, Date.class),
+        Arguments.of(Integer.class, Year.class),
+        Arguments.of(String.class, Locale.class),
+        Arguments.of(byte[].class, BigInteger.class),
+        Arguments.of(UUID.class, byte[].class),
+        Arguments.of(Timestamp.class, LocalDateTime.class),
+        Arguments.of(OffsetDateTime.class, LocalDateTime.class),
+        Arguments.of(of(Two.class, Integer.class, Integer.class), YearMonth.class),
         Arguments.of(LocalDateTime.class, OffsetDateTime.class),
         Arguments.of(Instant.class, Duration.class),
         Arguments.of(Instant.class, of(Two.class, Long.class, Integer.class)),

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is stored can be loaded, and what will not be restored is named. */
+/** What is stored can be loaded, and what would not be restored is refused. */
 @Timeout(120)
 @SuppressWarnings({"JavaUtilDate", "IdentityHashMapUsage"}) // the cases under test
 class SnapshotTest {
@@ -256,14 +256,12 @@ class SnapshotTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("lossy")
-  void behaviour_that_will_not_be_restored_is_named(String loss, Object state) throws Exception {
+  void behaviour_that_would_not_be_restored_is_refused(String loss, Object state) throws Exception {
     Snapshot snapshot = store(state, store(state, null));
 
-    assertThat(local.checkLosses(state.getClass(), snapshot, SnapshotTest::noReply, it -> it))
-        .singleElement()
-        .asString()
-        .contains(loss);
-    assertThat(load(state.getClass(), snapshot.bytes())).hasToString(state.toString());
+    assertThatThrownBy(
+            () -> local.checkLosses(state.getClass(), snapshot, SnapshotTest::noReply, it -> it))
+        .hasMessageContaining(loss);
   }
 
   static Stream<Arguments> unrestorable() {

@@ -147,9 +147,8 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
         fleet.refs().typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
     WorkerRef<Object> to = GlobalRef.of(parts.system(), fleet, name);
     if (once.isPresent()) {
-      // Without strict keys, another message with the same key is another call.
-      String scope = once.get().traits().hasStrictKeys() ? "$admin" : "$admin" + call.fingerprint();
-      to = JsonCall.worker(fleet, once.get(), name).withKey(JsonCall.key(scope, key));
+
+      to = JsonCall.worker(fleet, once.get(), name).withKey(JsonCall.key("$admin", key));
     }
     var body = new LinkedHashMap<String, Object>();
     int status = 200;

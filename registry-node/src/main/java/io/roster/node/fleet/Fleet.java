@@ -77,7 +77,7 @@ public interface Fleet extends Workers, AutoCloseable {
   }
 
   /**
-   * Whether the worker is declared, or is an id that has been used and not stopped.
+   * Whether the worker is declared, or is an id that runs or is stored.
    *
    * @throws IllegalStateException if that takes the database, and it does not reply
    */

@@ -68,7 +68,7 @@ public final class Topics {
 
   public static Topics start(ProcessSystem system, Transport transport, MessageTypes types) {
     var topics = new Topics(system, transport, types);
-    topics.tap.setSubscribers(pid -> !topics.subscribers.keys(pid).isEmpty());
+
     transport.onFrames(Feature.TOPICS, topics::receive);
     return topics;
   }

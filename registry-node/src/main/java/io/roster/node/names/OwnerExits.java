@@ -3,8 +3,8 @@ package io.roster.node.names;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.hook.LingeringHook;
 import io.roster.core.internal.process.ProcessRuntime;
-import io.roster.core.process.ExitHook;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
@@ -19,11 +19,14 @@ import io.roster.node.names.internal.table.NameSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Releases the names of local processes that have exited. Lookups miss them at once.
@@ -31,7 +34,7 @@ import java.util.function.Consumer;
  * <p>A mass exit must not fill the queue of the names thread, where requests would wait behind it.
  * So most of it waits in a backlog, and a request for one of its names releases that name first.
  */
-final class OwnerExits implements ExitHook {
+final class OwnerExits implements LingeringHook {
   /** The most exits that a request can find before it in the thread's queue. */
   static final int QUEUED_MAX = 256;
 
@@ -52,6 +55,9 @@ final class OwnerExits implements ExitHook {
 
   /** The exits that later requests may overtake. There is at most one for each owner. */
   private final Map<Pid, ExitReason> delayed = new ConcurrentHashMap<>();
+
+  /** The further names that workers have got. A set is changed only inside the map's methods. */
+  private final Map<Pid, Set<ProcessName>> ofWorkers = new ConcurrentHashMap<>();
 
   /** Confined to the names thread. */
   private final PacedTasks large;
@@ -83,11 +89,40 @@ final class OwnerExits implements ExitHook {
    */
   @Override
   public void onExit(Pid pid, ExitReason reason) {
+    ofWorkers.remove(pid);
     if (reason instanceof ExitReason.Moved && !ProcessRuntime.of(context.system).isWorker(pid)) {
       var _ = context.part.timers().after(MOVE_DELAY, () -> release(pid, reason));
     } else {
       release(pid, locks.reasonBehind(pid, reason));
     }
+  }
+
+  /** A local process has got a name. Thread-safe. */
+  void onRegistered(ProcessName name, Pid pid) {
+    if (ProcessRuntime.of(context.system).isWorker(pid)) {
+      ofWorkers.compute(
+          pid,
+          (_, known) -> {
+            Set<ProcessName> names = known == null ? new HashSet<>() : known;
+            names.add(name);
+            return context.system.isAlive(pid) ? names : null;
+          });
+    }
+  }
+
+  @Override
+  public boolean hasWorkFor(Pid worker) {
+    return ofWorkers.computeIfPresent(worker, this::withoutLost) != null;
+  }
+
+  /** Drops the names before the first that the process has. Null if it has none. */
+  private @Nullable Set<ProcessName> withoutLost(Pid pid, Set<ProcessName> names) {
+    for (var all = names.iterator(); all.hasNext(); all.remove()) {
+      if (context.replica.whereis(all.next()).equals(Optional.of(pid))) {
+        return names;
+      }
+    }
+    return null;
   }
 
   private void release(Pid pid, ExitReason reason) {

@@ -172,6 +172,13 @@ final class RequestRouter {
     var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
     budget.countPending(growth);
     var result = call.result().whenComplete((_, _) -> budget.countPending(-growth));
+    result =
+        result.whenComplete(
+            (outcome, _) -> {
+              if (outcome instanceof Registration.Registered) {
+                exits.onRegistered(name, pid);
+              }
+            });
     if (mode instanceof Mode.Transfer(Pid from)) {
       result =
           result.whenComplete((outcome, _) -> NameHistory.of(system).transferred(from, outcome));

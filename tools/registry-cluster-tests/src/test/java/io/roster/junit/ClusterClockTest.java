@@ -126,14 +126,14 @@ class ClusterClockTest {
   }
 
   @Test
-  void a_timer_ends_with_the_passivated_process(TestCluster cluster) {
+  void a_timer_fires_although_it_is_longer_than_the_idle_timeout(TestCluster cluster) {
     var basket = cluster.worker(Basket.TYPE, "ada");
     add(basket, "book");
     basket.cast(new Basket.EmptyAfter(300));
 
     cluster.advance(Duration.ofHours(1));
 
-    assertThat(items(basket)).containsOnly("book");
+    assertThat(items(basket)).isEmpty();
   }
 
   @Test

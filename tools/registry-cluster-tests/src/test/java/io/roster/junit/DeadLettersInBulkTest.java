@@ -23,6 +23,7 @@ class DeadLettersInBulkTest {
   private TestCluster startWithLetters() {
     var cluster = TestCluster.start(2, ids, offices, it -> it.message("all", Message.class));
     var _ = cluster.node().fleet().start("head", offices, "");
+    var _ = cluster.node().fleet().start("words/1", ids, "");
     for (String word : List.of("x", "y")) {
       Message message =
           words.tell(

@@ -12,7 +12,6 @@ import io.roster.node.fleet.internal.export.Importer;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.shard.Ring;
-import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.io.ByteArrayInputStream;
@@ -373,36 +372,6 @@ class DurableTimersTest {
         cluster.advance(Duration.ofHours(1));
         assertThat(words.read(cluster.worker(type, "2"))).containsExactly("sent");
       }
-    }
-  }
-
-  @Test
-  void a_subscription_through_the_toolbox_gets_the_warning_too() {
-    try (var warnings = new Warnings();
-        var cluster = TestCluster.start(1, type)) {
-      run(
-          cluster,
-          "1",
-          it -> Toolbox.of(it.self().system()).topics().subscribe("news", it.self().pid()));
-
-      cluster.advance(Duration.ofMinutes(3));
-
-      assertThat(warnings.containing("WorkerType.withTopics")).hasSize(1);
-    }
-  }
-
-  @Test
-  void what_passivation_drops_gets_one_warning_for_each_type() {
-    try (var warnings = new Warnings();
-        var cluster = TestCluster.start(1, type)) {
-      for (String id : List.of("1", "2")) {
-        run(cluster, id, it -> it.sendAfter(Duration.ofMinutes(10), words.add("no")));
-        run(cluster, id, it -> it.subscribe("news"));
-      }
-      cluster.advance(Duration.ofMinutes(3));
-
-      assertThat(warnings.containing("WorkerContext.schedule")).hasSize(1);
-      assertThat(warnings.containing("WorkerType.withTopics")).hasSize(1);
     }
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -126,7 +127,7 @@ class ExactlyOnceCallsTest {
       words.write(cluster.worker(keyed, "1"), "other");
       cluster.advance(Duration.ofMinutes(59));
 
-      assertThat(words.read(cluster.node("b").worker(keyed, "1").withKey("k")))
+      assertThat(words.writeAndRead(cluster.node("b").worker(keyed, "1").withKey("k"), "first"))
           .containsExactly("first");
 
       cluster.advance(Duration.ofMinutes(2));
@@ -140,17 +141,15 @@ class ExactlyOnceCallsTest {
     try (var cluster = TestCluster.start(2, type)) {
       var worker = cluster.worker(type, "1");
       words.write(worker, "one");
-      List<String> last =
-          worker
-              .withKey("close")
-              .call(
-                  (ReplyTo<List<String>> reply) ->
-                      new Scripted.Last(words.ask(reply, Scripted::replyWords)),
-                  TIMEOUT)
-              .orElseThrow();
+      int read = words.tell(Scripted::replyWords).script();
+      Function<ReplyTo<List<String>>, Scripted.Message> close =
+          reply -> new Scripted.Last(new Scripted.Ask(read, reply));
+      List<String> last = worker.withKey("close").call(close, Scripted.TIMEOUT).orElseThrow();
       cluster.settle();
 
-      assertThat(words.read(worker.withKey("close"))).isEqualTo(last).containsExactly("one");
+      assertThat(worker.withKey("close").call(close, Scripted.TIMEOUT).orElseThrow())
+          .isEqualTo(last)
+          .containsExactly("one");
       assertThat(cluster.node().exists(type, "1")).isFalse();
       assertThat(cluster.node().fleet().workers()).isEmpty();
 
@@ -169,7 +168,7 @@ class ExactlyOnceCallsTest {
       cluster.settle();
       words.write(worker, "new");
 
-      assertThat(words.read(worker.withKey("k"))).containsExactly("old");
+      assertThat(words.writeAndRead(worker.withKey("k"), "old")).containsExactly("old");
       assertThat(words.read(worker)).containsExactly("new");
       assertThat(cluster.node().exists(type, "1")).isTrue();
     }

@@ -5,14 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.server.Next;
+import io.roster.core.server.ReplyTo;
 import io.roster.junit.Scripted.Message;
 import io.roster.node.RosterNode;
 import io.roster.node.groups.Topics;
+import io.roster.worker.RosterModule;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store knows of idle ids: their names, tags, topics and expiry. */
 class FindingWorkersTest {
@@ -147,7 +156,7 @@ class FindingWorkersTest {
 
   @Test
   void an_id_that_was_only_read_is_not_stored() throws Exception {
-    var type = words.perId.withStoreOnChange().withExactlyOnce();
+    var type = words.perId.withExactlyOnce();
     try (var cluster = TestCluster.start(2, type)) {
       var _ = words.read(cluster.worker(type, "read"));
       cluster.worker(type, "cast").cast(words.tell(_ -> {}));
@@ -161,6 +170,63 @@ class FindingWorkersTest {
       assertThat(Rows.find(cluster, type.nameOf("read"))).isEmpty();
       assertThat(Rows.find(cluster, type.nameOf("cast"))).isEmpty();
       assertThat(words.read(cluster.worker(type, "written"))).containsExactly("x");
+    }
+  }
+
+  record Token() implements Worker<UUID, ReadToken> {
+    @Override
+    public UUID initialState() {
+      return UUID.randomUUID();
+    }
+
+    @Override
+    public Next<UUID> handle(ReadToken read, UUID token) {
+      read.reply().reply(token);
+      return Next.proceed(token);
+    }
+  }
+
+  record ReadToken(ReplyTo<UUID> reply) {}
+
+  @Test
+  void an_initial_state_that_would_not_come_again_is_stored_before_a_read_shows_it() {
+    var type = WorkerType.perId("token", Token.class, _ -> new Token());
+    try (var cluster = TestCluster.start(1, RosterCluster.DATABASE, type)) {
+      UUID first = cluster.worker(type, "1").call(ReadToken::new);
+
+      cluster.restartAll();
+
+      assertThat(cluster.worker(type, "1").<UUID>call(ReadToken::new)).isEqualTo(first);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tags", "other tags", "topics"})
+  void labels_that_a_deploy_adds_reach_the_stored_ids_and_start_none(String change) {
+    var before =
+        change.equals("other tags") ? words.perId.withTags(_ -> List.of("old")) : words.perId;
+    var after =
+        change.equals("topics") ? words.perId.withTopics(it -> it) : words.perId.withTags(it -> it);
+    var code = new AtomicReference<>(before);
+    RosterModule module = context -> context.worker(code.get());
+    try (var cluster = TestCluster.start(2, RosterCluster.DATABASE, module)) {
+      List<String> ids = IntStream.range(100, 250).mapToObj(String::valueOf).toList();
+      ids.forEach(id -> words.write(cluster.node().worker(before, id), "open"));
+      code.set(after);
+      cluster.restartAll();
+
+      if (change.equals("topics")) {
+        ScriptedJob.until(
+            () ->
+                Rows.find(cluster, after.nameOf("249"))
+                    .orElseThrow()
+                    .labels()
+                    .contains("topic:open"));
+      } else {
+        assertThat(cluster.client().idsTagged(after, "open", "", 1_000)).isEqualTo(ids);
+        assertThat(cluster.node().idsTagged(after, "old", "", 1_000)).isEmpty();
+      }
+      assertThat(cluster.node().names().names()).isEmpty();
     }
   }
 }

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,25 +40,67 @@ class JobDeletionTest {
   }
 
   @Test
-  void by_default_a_result_creates_a_deleted_id_again_with_one_warning() {
-    try (var log = new NodeLog();
-        var cluster = TestCluster.start(1, jobs.owners, failsOnce)) {
-      for (String id : List.of("ada", "bob")) {
-        jobs.start(cluster, id, failsOnce, "");
-        delete(cluster, "words/" + id);
-      }
+  void a_job_that_outlives_its_worker_creates_the_id_again() {
+    var job = failsOnce.withKeepOnDelete();
+    try (var cluster = TestCluster.start(1, jobs.owners, job)) {
+      jobs.start(cluster, "ada", job, "");
+      delete(cluster, "words/ada");
 
       cluster.advance(RETRY);
 
       assertThat(jobs.results(cluster, "ada")).containsExactly("got 1");
-      assertThat(log.linesWith("withCancelOnDelete")).hasSize(1);
+    }
+  }
+
+  @Test
+  void a_handler_cannot_start_a_job_that_its_own_exit_would_cancel() {
+    try (var cluster = TestCluster.start(1, jobs.owners, failsOnce)) {
+      Scripted.Script farewell =
+          turn -> {
+            var _ = turn.worker().startJob(failsOnce, "");
+            Scripted.replyWords(turn);
+          };
+
+      var result =
+          cluster
+              .worker(jobs.owners, "ada")
+              .<List<String>>call(
+                  reply -> new Scripted.Last(jobs.words.ask(reply, farewell)), Scripted.TIMEOUT);
+
+      assertThat(Scripted.failureOf(result)).asString().contains("withKeepOnDelete");
+    }
+  }
+
+  @Test
+  void the_dead_letters_of_timers_and_jobs_end_with_their_worker() {
+    var isBroken = new AtomicBoolean(true);
+    Message message =
+        jobs.words.tell(
+            turn -> {
+              if (isBroken.get()) {
+                Scripted.fail(turn);
+              }
+              turn.words().add("back");
+            });
+    var job = JobType.of("work", String.class, Message.class, (_, _) -> message, (_, _) -> message);
+    try (var cluster = TestCluster.start(1, jobs.owners.withRetries(1, RETRY), job)) {
+      jobs.start(cluster, "ada", job, "");
+      jobs.words.run(cluster.worker(jobs.owners, "ada"), it -> it.schedule("k", RETRY, message));
+      cluster.advance(RETRY.multipliedBy(2));
+      delete(cluster, "words/ada");
+      isBroken.set(false);
+
+      var _ = cluster.node().fleet().retryDeadLetters(jobs.owners);
+      cluster.settle();
+
+      assertThat(cluster.node().exists(jobs.owners, "ada")).isFalse();
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", DATABASE})
   void a_deletion_ends_the_jobs_of_that_worker_only(String store) {
-    var job = failsOnce.withCancelOnDelete();
+    var job = failsOnce;
     try (var cluster = TestCluster.start(2, store, jobs.owners, job)) {
       jobs.start(cluster, "ada", job, "ada", "ada");
       jobs.start(cluster, "bob", job, "bob");
@@ -76,7 +119,7 @@ class JobDeletionTest {
 
   @Test
   void a_job_that_was_not_yet_created_does_not_run_for_the_next_worker_with_the_id() {
-    var job = jobs.type((_, input) -> input).withCancelOnDelete().withRole("late");
+    var job = jobs.type((_, input) -> input).withRole("late");
     try (var cluster = TestCluster.start(1, DATABASE, jobs.owners, job)) {
       jobs.start(cluster, "ada", job, "old");
       delete(cluster, "words/ada");
@@ -95,15 +138,14 @@ class JobDeletionTest {
     var isInterrupted = new CompletableFuture<Boolean>();
     var job =
         jobs.type(
-                (_, input) -> {
-                  try {
-                    new CountDownLatch(1).await();
-                  } catch (InterruptedException _) {
-                    isInterrupted.complete(true);
-                  }
-                  return input;
-                })
-            .withCancelOnDelete();
+            (_, input) -> {
+              try {
+                new CountDownLatch(1).await();
+              } catch (InterruptedException _) {
+                isInterrupted.complete(true);
+              }
+              return input;
+            });
     try (var cluster = TestCluster.start(1, jobs.owners, job)) {
       jobs.start(cluster, "ada", job, "");
       until(() -> jobs.attempts.size() == 1);
@@ -126,8 +168,7 @@ class JobDeletionTest {
                   first.pass();
                   return input;
                 })
-            .withRunningMax(1)
-            .withCancelOnDelete();
+            .withRunningMax(1);
     try (var cluster = TestCluster.start(1, jobs.owners, job)) {
       jobs.start(cluster, "ada", job, "ada", "ada", "ada", "ada");
       first.awaitEntered();
@@ -153,9 +194,7 @@ class JobDeletionTest {
   @Test
   void a_result_on_its_way_does_not_bring_the_worker_back() {
     Message refused = jobs.words.tell(Scripted::fail);
-    var job =
-        JobType.of("work", String.class, Message.class, (_, _) -> refused, (_, _) -> refused)
-            .withCancelOnDelete();
+    var job = JobType.of("work", String.class, Message.class, (_, _) -> refused, (_, _) -> refused);
     try (var cluster = TestCluster.start(1, jobs.owners.withRetries(3, RETRY), job)) {
       jobs.start(cluster, "ada", job, "");
       cluster.settle();
@@ -170,7 +209,7 @@ class JobDeletionTest {
   @ParameterizedTest
   @ValueSource(strings = {"", DATABASE})
   void the_jobs_of_a_declared_worker_end_with_it(String store) {
-    var job = failsOnce.withCancelOnDelete();
+    var job = failsOnce;
     try (var cluster = TestCluster.start(1, store, jobs.words.declared, job)) {
       var _ = cluster.node().fleet().start("head", jobs.words.declared, "");
       jobs.words.run(cluster.worker(jobs.words.declared, "head"), it -> it.startJob(job, ""));

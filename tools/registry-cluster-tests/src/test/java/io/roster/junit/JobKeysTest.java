@@ -98,4 +98,36 @@ class JobKeysTest {
       assertThat(first.values()).doesNotHaveDuplicates();
     }
   }
+
+  /** Sets a timer whose job's input is its due time, and that then sets the next one. */
+  private void chargeMonthly(WorkerContext worker) {
+    worker.schedule(
+        "k",
+        Duration.ofDays(30),
+        running(
+            it -> {
+              it.startJob(job, it.dueTime().orElseThrow().toString());
+              chargeMonthly(it);
+            }));
+  }
+
+  @Test
+  void after_a_restore_a_timer_for_another_time_gives_its_job_another_key() throws Exception {
+    try (var source = TestCluster.start(1, type, job);
+        var restored = TestCluster.start(1, RosterCluster.DATABASE, type, job)) {
+      words.run(source.worker(type, "run"), this::chargeMonthly);
+      source.settle();
+      restored.advance(Duration.ofDays(70));
+      FreezeTest.setFrozen(source, true);
+      var _ = FreezeTest.copy(FreezeTest.exporter(source), restored);
+      FreezeTest.setFrozen(source, false);
+
+      source.advance(Duration.ofDays(61));
+      ScriptedJob.settleUntil(restored, () -> !words.read(restored.worker(type, "run")).isEmpty());
+      restored.advance(Duration.ofDays(31));
+
+      ScriptedJob.until(() -> keys.size() == 3);
+      assertThat(keys.values()).doesNotHaveDuplicates();
+    }
+  }
 }

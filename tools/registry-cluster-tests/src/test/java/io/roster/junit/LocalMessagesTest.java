@@ -2,7 +2,9 @@ package io.roster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.server.CallFailure;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,15 +31,18 @@ class LocalMessagesTest {
 
   @Test
   @SuppressWarnings("NullAway") // the null is the subject
-  void a_message_with_null_is_handled_and_its_type_gets_one_warning() {
-    try (var warnings = new Warnings();
-        var cluster = TestCluster.start(1, words.perId)) {
+  void a_message_with_null_is_refused_on_the_node_of_the_worker_too() {
+    try (var cluster = TestCluster.start(1, words.perId)) {
       var worker = cluster.worker(words.perId, "1");
-      worker.cast(words.ask(null, turn -> turn.words().add("one")));
-      worker.cast(words.ask(null, turn -> turn.words().add("two")));
+      var list = new ArrayList<>(Collections.nCopies(500, "word"));
+      list.add(null);
 
-      assertThat(words.read(worker)).containsExactly("one", "two");
-      assertThat(warnings.containing("null")).singleElement().asString().contains("own node");
+      var cast = worker.cast(new Scripted.Adopt(list), Scripted.TIMEOUT);
+      var call = worker.<Boolean>call(it -> new Scripted.Replace(null, it), Scripted.TIMEOUT);
+
+      assertThat(List.of(Scripted.failureOf(cast), Scripted.failureOf(call)))
+          .hasOnlyElementsOfType(CallFailure.NotEncodable.class);
+      assertThat(words.read(worker)).isEmpty();
     }
   }
 }

@@ -49,6 +49,7 @@ class OnStartTest {
     var type = words.perId.withIdsMax(1);
     var result = new CompletableFuture<CallResult<?>>();
     try (var cluster = TestCluster.start(1, type)) {
+      words.write(cluster.worker(type, "1"), "stored");
       cluster
           .worker(type, "1")
           .cast(

@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A comparator cannot be stored. Its type gets a warning, unless loading rebuilds it. */
+/** A comparator cannot be stored. The state is refused, unless loading rebuilds it. */
 class RebuiltStateTest {
 
   record Add(String word, ReplyTo<List<String>> reply) {}
@@ -127,14 +127,15 @@ class RebuiltStateTest {
   }
 
   @Test
-  void a_comparator_that_only_the_handler_rebuilds_gets_one_warning() {
+  void a_comparator_that_only_the_handler_rebuilds_is_refused() {
     var type = WorkerType.perId("copying", CopyingWorker.class, _ -> new CopyingWorker());
 
     for (var variant : List.of(type, type.withStoredForm(Plain.class, Plain::new, Plain::words))) {
-      assertThat(warningsWhileSorting(variant))
-          .singleElement()
-          .asString()
-          .contains("worker type copying", "the comparator of a TreeSet will not be restored");
+      try (var cluster = TestCluster.start(1, variant)) {
+        assertThat(failureOf(add(cluster.worker(variant, "x"), "a")).toString())
+            .contains("the comparator of a TreeSet cannot be restored", "constructor")
+            .doesNotContain("declare it as");
+      }
     }
   }
 
@@ -149,12 +150,7 @@ class RebuiltStateTest {
   }
 
   private static void keepsItsOrder(WorkerType<?, Add, String> type) {
-    assertThat(warningsWhileSorting(type)).isEmpty();
-  }
-
-  private static List<String> warningsWhileSorting(WorkerType<?, Add, String> type) {
-    try (var log = new Warnings();
-        var cluster = TestCluster.start(1, type)) {
+    try (var cluster = TestCluster.start(1, type)) {
       var worker = cluster.worker(type, "x");
       assertThat(add(worker, "aaa").orElseThrow()).containsExactly("aaa");
       assertThat(add(worker, "bb").orElseThrow()).containsExactly("bb", "aaa");
@@ -162,7 +158,6 @@ class RebuiltStateTest {
       cluster.advance(Duration.ofMinutes(3));
 
       assertThat(add(worker, "z").orElseThrow()).containsExactly("z", "bb", "aaa");
-      return log.containing("not be restored");
     }
   }
 

@@ -50,23 +50,23 @@ class ReusedKeysTest {
         .call(reply -> new Order(contents, reply), TIMEOUT);
   }
 
+  record Unregistered(String text) {}
+
   @Test
-  void another_request_gets_the_first_reply_with_one_warning() {
-    try (var warnings = new Warnings();
-        var cluster = TestCluster.start(1, SHOP)) {
-      assertThat(order(cluster, "k", "tea").orElseThrow()).isEqualTo(1);
-      assertThat(order(cluster, "k", "tea").orElseThrow()).isEqualTo(1);
-      assertThat(warnings.containing("withStrictKeys")).isEmpty();
+  void a_key_is_refused_for_a_request_that_has_no_hash() {
+    try (var cluster = TestCluster.start(1, SHOP)) {
+      assertThat(order(cluster, "used", "tea").orElseThrow()).isEqualTo(1);
 
-      assertThat(order(cluster, "k", "jam").orElseThrow()).isEqualTo(1);
-      assertThat(order(cluster, "k", "egg").orElseThrow()).isEqualTo(1);
-
-      assertThat(warnings.containing("withStrictKeys")).hasSize(1);
+      for (String key : List.of("used", "new")) {
+        CallFailure failure = failureOf(order(cluster, key, new Unregistered("jam")));
+        assertThat(failure.certainlyNotRun()).isTrue();
+        assertThat(failure).asString().contains("can be encoded");
+      }
     }
   }
 
   @Test
-  void strict_keys_refuse_another_request_and_answer_an_equal_one() {
+  void a_key_refuses_another_request_and_answers_an_equal_one() {
     record Requests(Object first, Object equal, Object other) {}
     var all =
         List.of(
@@ -74,7 +74,7 @@ class ReusedKeysTest {
             new Requests(ImmutableSet.of(1, 2), ImmutableSet.of(2, 1), Set.of(1, 3)),
             new Requests(
                 ImmutableMap.of(1, 2, 3, 4), ImmutableMap.of(3, 4, 1, 2), Map.of(1, 4, 3, 2)));
-    try (var cluster = TestCluster.start(2, RosterCluster.DATABASE, SHOP.withStrictKeys())) {
+    try (var cluster = TestCluster.start(2, RosterCluster.DATABASE, SHOP)) {
       int count = 0;
       for (Requests requests : all) {
         String key = "k" + ++count;

@@ -33,7 +33,7 @@ final class Rows {
   }
 
   static Mail mail(TestCluster cluster, ProcessName name) throws StoreException {
-    return Mail.decode(find(cluster, name).orElseThrow().mail());
+    return find(cluster, name).map(row -> Mail.decode(row.mail())).orElse(Mail.NONE);
   }
 
   static boolean runs(TestCluster cluster, ProcessName name) {

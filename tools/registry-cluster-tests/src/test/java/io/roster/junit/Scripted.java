@@ -134,6 +134,7 @@ final class Scripted {
   volatile Start onTerminate = (_, _) -> {};
 
   private final Map<Integer, Script> scripts = new ConcurrentHashMap<>();
+  private final Map<String, Integer> writes = new ConcurrentHashMap<>();
   private final AtomicInteger numbers = new AtomicInteger();
 
   private int number(Script script) {
@@ -160,14 +161,18 @@ final class Scripted {
 
   /** Adds a word, and waits for the reply. */
   void write(WorkerRef<Message> worker, String word) {
-    var _ =
-        call(
-                worker,
-                turn -> {
-                  turn.words().add(word);
-                  replyWords(turn);
-                })
-            .orElseThrow();
+    var _ = writeAndRead(worker, word);
+  }
+
+  /** The same word makes an equal message, as a repeat with a key needs. */
+  List<String> writeAndRead(WorkerRef<Message> worker, String word) {
+    Script add =
+        turn -> {
+          turn.words().add(word);
+          replyWords(turn);
+        };
+    int script = writes.computeIfAbsent(word, _ -> number(add));
+    return worker.<List<String>>call(reply -> new Ask(script, reply), TIMEOUT).orElseThrow();
   }
 
   /** Runs an action in a handler, and waits until that is stored. */

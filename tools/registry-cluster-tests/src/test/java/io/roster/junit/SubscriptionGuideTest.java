@@ -66,8 +66,7 @@ class SubscriptionGuideTest {
               },
               (invoice, reason) -> new Unpaid(invoice.cents(), reason))
           .withRunningMax(4)
-          .withRetries(15, Duration.ofMinutes(1))
-          .withCancelOnDelete();
+          .withRetries(15, Duration.ofMinutes(1));
 
   // @end
 

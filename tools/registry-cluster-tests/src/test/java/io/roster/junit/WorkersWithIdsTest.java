@@ -220,8 +220,9 @@ class WorkersWithIdsTest {
     var plain = words.perId.withDurability(new Durability.OnMove());
     try (var cluster = TestCluster.start(3, merging, plain)) {
       List<String> ids = numbers(30);
-      ids.forEach(id -> items(cluster.worker(merging, id))); // a new id is stored at once
-      ids.forEach(id -> words.read(cluster.worker(plain, id)));
+      for (var type : List.of(merging, plain)) {
+        ids.forEach(id -> cluster.node().fleet().start(type.nameOf(id), type.alias(), ""));
+      }
       cluster.settle();
       ids.forEach(id -> add(cluster.worker(merging, id), "unsaved"));
       ids.forEach(id -> words.write(cluster.worker(plain, id), "unsaved"));

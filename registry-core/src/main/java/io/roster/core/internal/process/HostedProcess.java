@@ -5,7 +5,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.hook.Boundary;
+import io.roster.core.internal.hook.LingeringHook;
 import io.roster.core.internal.scheduler.ThreadContext;
+import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -96,6 +98,22 @@ public final class HostedProcess {
   /** The messages of the pending timers that end with the process. */
   public List<Object> timerMessages() {
     return system.timedSends.messagesFor(cell.pid());
+  }
+
+  /**
+   * Whether the exit would end a timer, a subscription, a monitor, a link, a name or anything else
+   * that the process holds.
+   *
+   * @param host the one exit hook that the process always has
+   */
+  public boolean holdsResources(ExitHook host) {
+    if (cell.withRelations(it -> !it.hasResources() && it.hooks().size() <= 1)) {
+      return false;
+    }
+    return cell.withRelations(Relations::hasResources)
+        || cell.withRelations(it -> it.hooks().keys()).stream()
+            .filter(hook -> !hook.equals(host))
+            .anyMatch(hook -> !(hook instanceof LingeringHook it) || it.hasWorkFor(cell.pid()));
   }
 
   /** Converts an exception of the process's code to its exit reason, and reports a crash. */

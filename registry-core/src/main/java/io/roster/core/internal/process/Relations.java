@@ -75,6 +75,15 @@ final class Relations {
     return CompactMap.orEmpty(held);
   }
 
+  /** Whether the process has anything that ends with it, apart from hooks and its watchers. */
+  boolean hasResources() {
+    return !(links().isEmpty()
+        && monitors().isEmpty()
+        && names().isEmpty()
+        && aliases().isEmpty()
+        && held().isEmpty());
+  }
+
   @Nullable Object label() {
     return label;
   }

@@ -2,7 +2,7 @@ package io.roster.net.codec.internal;
 
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException;
-import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.codec.internal.LossyState.Loss;
 import io.roster.net.codec.internal.Slots.Slot;
 import io.roster.net.codec.internal.collection.CollectionKind;
 import io.roster.net.codec.internal.collection.CollectionTraits;
@@ -90,7 +90,7 @@ public final class CollectionShape implements Shape {
     }
     Inspection found = Inspection.of(value);
     StateWriter state = out.state();
-    CollectionTraits traits = state == null ? traitsToSend(found) : traitsToStore(state, found);
+    CollectionTraits traits = traitsToWrite(out, found);
     if (entry == null) {
       for (Object element : (Collection<?>) value) {
         out.countElement();
@@ -143,59 +143,30 @@ public final class CollectionShape implements Shape {
     }
   }
 
-  /** The receiver gets the elements in their order, if the declared type promises no more. */
-  private CollectionTraits traitsToSend(Inspection found) throws CodecException {
+  /** Notes what the bytes lack. The writer refuses that, unless decoding rebuilds it. */
+  private CollectionTraits traitsToWrite(WireWriter out, Inspection found) throws CodecException {
     CollectionTraits traits = found.traits();
-    if (!traits.hasKnownComparator()) {
-      traits = traits.withoutComparator();
-      if (!declared.isAssignableFrom(traits.kind().type)) {
-        throw unknownComparator(found);
-      }
-    } else if (found.loss() != null && !declared.isAssignableFrom(traits.kind().type)) {
-      throw lost(found);
+    String loss = found.loss();
+    if (loss != null
+        && traits.hasKnownComparator()
+        && !declared.isAssignableFrom(traits.kind().type)) {
+      throw Loss.refusal(loss);
     }
-    return traits;
-  }
-
-  private CollectionTraits traitsToStore(StateWriter state, Inspection found)
-      throws CodecException {
-    if (found.loss() != null) {
-      state.onLoss(found.loss(), found.traits().kind().type);
+    if (loss != null && (out.state() != null || found.losesOrder())) {
+      out.onLoss(new Loss(loss, traits.kind().type));
     }
-    CollectionTraits traits = found.traits();
     Comparator<?> comparator = traits.comparator();
     if (comparator == null || traits.hasKnownComparator()) {
-      return traitsToSend(found);
+      return traits;
     }
+    String what = "the comparator of a " + traits.kind().type.getSimpleName();
     if (comparator == CollectionTraits.AS_STORED) {
-      throw unknownComparator(found);
+      throw Loss.refusal(what);
     }
-    state.onLoss(
-        "the comparator of a " + traits.kind().type.getSimpleName(), comparator.getClass());
-    if (declared.isAssignableFrom(traits.withoutComparator().kind().type)) {
-      return traits.withoutComparator();
-    }
-    state.requireLoadCheck(); // no lookup works with the stand-in, so loading must replace it
-    return new CollectionTraits(traits.kind(), traits.wrapper(), CollectionTraits.AS_STORED);
-  }
-
-  private static CodecException lost(Inspection found) {
-    return new CodecException(
-        Kind.NOT_ENCODABLE,
-        found.loss()
-            + " cannot be restored; copy the elements to a standard collection, or convert it"
-            + " with withStoredForm or ModuleContext.codec");
-  }
-
-  private static CodecException unknownComparator(Inspection found) {
-    return new CodecException(
-        Kind.NOT_ENCODABLE,
-        "the comparator of a "
-            + found.traits().kind().type.getSimpleName()
-            + " cannot be restored; declare it as Set, Map or Collection, use natural order,"
-            + " Comparator.reverseOrder() or"
-            + " String.CASE_INSENSITIVE_ORDER, or rebuild the collection in a record's"
-            + " constructor, with withStoredForm or with ModuleContext.codec");
+    out.onLoss(new Loss(what, comparator.getClass()));
+    return declared.isAssignableFrom(traits.withoutComparator().kind().type)
+        ? traits.withoutComparator()
+        : new CollectionTraits(traits.kind(), traits.wrapper(), CollectionTraits.AS_STORED);
   }
 
   @Override

@@ -14,6 +14,7 @@ public interface MessageBody extends ValueCodec {
   default void writeWhole(WireWriter out, Object value) throws CodecException {
     try {
       writeBody(out, value);
+      out.checkLosses(this);
     } catch (RuntimeException e) { // a value of another type, or a collection that fails
       throw new CodecException(
           Kind.NOT_ENCODABLE, "encoding a " + value.getClass().getName() + " failed: " + e, e);

@@ -46,8 +46,8 @@ public final class StateWriter {
   }
 
   /** Notes behaviour that the bytes lack. */
-  void onLoss(String description, Class<?> source) {
-    losses.add(new Loss(description, source));
+  void onLoss(Loss loss) {
+    losses.add(loss);
     mutables++; // a part that is reused would not report its loss again
   }
 
@@ -59,7 +59,7 @@ public final class StateWriter {
     body.writeWhole(out, state);
     out.requireRoom(0);
     if (shared.hasViewOfOwnMap()) {
-      onLoss("the link between a map and its keySet() or values()", Map.class);
+      onLoss(new Loss("the link between a map and its keySet() or values()", Map.class));
     }
     return cut(0, 0, mutables == 0 ? new Origin(null, state, 0) : null);
   }

@@ -1,14 +1,24 @@
 package io.roster.net.codec.internal;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.common.base.Utf8;
+import com.google.common.collect.LinkedHashMultiset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.core.identity.Alias;
+import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.codec.internal.LossyState.Loss;
+import io.roster.net.codec.internal.WireReader.Source;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +49,8 @@ public final class WireWriter {
   private byte[] bytes = new byte[48];
   private int size;
   private int depth;
-  private @Nullable Alias replyAlias;
+  private @Nullable ReplyTo<?> reply;
+  private @Nullable List<Loss> losses;
   private int elements;
   private @Nullable AliasListener aliasListener;
   private boolean isCanonical;
@@ -110,13 +121,45 @@ public final class WireWriter {
     return UnsafeByteOperations.unsafeWrap(bytes, 0, size);
   }
 
-  public void setReplyAlias(Alias alias) {
-    replyAlias = alias;
+  public void setReply(ReplyTo<?> handle) {
+    reply = handle;
   }
 
   /** The address of the last reply handle written. */
   public Optional<Alias> replyAlias() {
-    return Optional.ofNullable(replyAlias);
+    return Optional.ofNullable(reply).map(ReplyTo::alias);
+  }
+
+  /** Notes behaviour of a collection that the bytes lack. */
+  void onLoss(Loss loss) {
+    if (state != null) {
+      state.onLoss(loss);
+    } else {
+      losses = losses == null ? new ArrayList<>() : losses;
+      losses.add(loss);
+    }
+  }
+
+  /** Throws if the written message has a loss that decoding it does not rebuild. */
+  void checkLosses(MessageBody body) throws CodecException {
+    if (losses == null) {
+      return;
+    }
+    var lost = LinkedHashMultiset.create(losses);
+    var again = new WireWriter();
+    try {
+      var in =
+          new WireReader(toByteString(), alias -> requireNonNull(reply), Source.STORED_MESSAGE);
+      body.writeBody(again, body.readBody(in));
+    } catch (CodecException | IOException e) {
+      CodecException refusal = losses.getFirst().refusal();
+      refusal.addSuppressed(e);
+      throw refusal;
+    }
+    requireNonNullElse(again.losses, List.<Loss>of()).forEach(lost::remove);
+    if (!lost.isEmpty()) {
+      throw lost.iterator().next().refusal();
+    }
   }
 
   public void tag(int number, int wireType) throws CodecException {

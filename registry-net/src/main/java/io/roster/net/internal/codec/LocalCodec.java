@@ -5,7 +5,6 @@ import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -41,13 +40,12 @@ public interface LocalCodec<E extends Exception> {
       throws E;
 
   /**
-   * Describes what a loaded state will lack, such as a comparator. It leaves out what a record's
-   * constructor, a codec or {@code onLoad} rebuilds.
+   * Throws if a loaded state would lack something, such as a comparator, that no record's
+   * constructor, codec or {@code onLoad} rebuilds.
    *
    * @param onLoad converts a loaded value as its user does, and back
-   * @throws E if the state cannot be loaded without it
    */
-  List<String> checkLosses(
+  void checkLosses(
       Type type,
       Snapshot snapshot,
       Function<Alias, ReplyTo<?>> replies,

@@ -38,8 +38,9 @@ public sealed interface MailMessage {
   record Decision(ReplyTo<Answer> replyTo, UUID letter, boolean isRetry) implements MailMessage {}
 
   /**
-   * Derives the view of a stored state again, and writes it. The answer is {@code WAIT} if the
-   * derivation has thrown.
+   * Derives the labels and the view of a stored state again, and writes them. A running worker also
+   * stores an initial state that it has left out. The answer is {@code WAIT} if the derivation of
+   * the view has thrown.
    */
   record FillView(ReplyTo<Answer> replyTo) implements MailMessage {}
 

@@ -34,9 +34,6 @@ public record OnceCall(
   public static final int OPEN_MAX = 16;
   public static final int KEY_CHARS_MAX = 255;
 
-  /** Such a key is refused for another request, as if the type had strict keys. */
-  public static final String STRICT_KEY_PREFIX = "$http/";
-
   /** A client can send anything, and most of this is stored. */
   public OnceCall {
     checkArgument(

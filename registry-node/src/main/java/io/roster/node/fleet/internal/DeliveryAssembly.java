@@ -148,7 +148,6 @@ final class DeliveryAssembly {
             system,
             gateway,
             base.log,
-            ports.publications(),
             newActivationPorts(base),
             envelopes,
             base.probes,

@@ -7,6 +7,7 @@ import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.routing.WorkerFinder;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.query.LabelFill;
 import io.roster.node.fleet.internal.query.StoreAudit;
 import io.roster.node.fleet.internal.query.StoreReader;
 import io.roster.node.fleet.internal.query.StoredKeptStates;
@@ -59,7 +60,7 @@ final class FleetAssembly {
     stored =
         new StoredWorkers(
             reader, base.directory, base.placement, delivery.addresses, base.names.table);
-    search = new WorkerSearch(reader, base.directory);
+
     requests = new WorkerStarts(base, delivery, stored);
 
     // The API
@@ -73,6 +74,8 @@ final class FleetAssembly {
             new AtomicBoolean());
     counters = new FleetCounters(base, shutdown::hasBegun);
     admin = newAdmin(reader);
+    var labels = new LabelFill(reader, admin.inspector(), base.placement, base.types);
+    search = new WorkerSearch(reader, base.directory, labels);
     fleet = new NodeFleet(this);
   }
 
@@ -138,6 +141,7 @@ final class FleetAssembly {
     if (base.limits.canStore()) {
       delivery.alarms.tick(base.types);
       audit.tick(loop.nowNanos());
+      search.labels().tick(base.holds.hasAny());
     }
     delivery.jobs.tick();
     base.heap.relieve(

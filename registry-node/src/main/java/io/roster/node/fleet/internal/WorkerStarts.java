@@ -7,12 +7,14 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.Waits;
+import io.roster.net.internal.mail.MailMessage;
 import io.roster.node.common.internal.Words;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.cluster.Declarations;
 import io.roster.node.fleet.internal.host.cluster.FleetRequest;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.query.StoredWorkers;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -75,16 +77,31 @@ record WorkerStarts(ShardAssembly base, DeliveryAssembly delivery, StoredWorkers
                             new WorkerStart.AlreadyDesired(
                                 type.alias(), base.names.table.whereis(name)))
                         : WorkerRefs.outsideLocks(delivery.locator.wake(worker, timeout))
-                            .thenApply(WorkerStarts::startOf))
+                            .thenCompose(woken -> store(type, name, woken)))
             .exceptionally(e -> new WorkerStart.Failed(String.valueOf(e.getCause())))
             .thenAccept(result::complete);
   }
 
-  private static WorkerStart startOf(CallResult<Pid> woken) {
-    return switch (woken) {
-      case CallResult.Replied<Pid>(Pid pid) -> new WorkerStart.Started(pid);
-      case CallResult.Failed<Pid>(CallFailure failure) -> new WorkerStart.Failed(Words.of(failure));
-    };
+  /** Unlike a message, a start creates the id even with its initial state. */
+  private CompletableFuture<WorkerStart> store(
+      WorkerType<?, ?, ?> type, ProcessName name, CallResult<Pid> woken) {
+    var result = new CompletableFuture<WorkerStart>();
+    switch (woken) {
+      case CallResult.Failed<Pid>(CallFailure failure) ->
+          result.complete(new WorkerStart.Failed(Words.of(failure)));
+      case CallResult.Replied<Pid>(Pid pid) when type.traits().storesOnChange() ->
+          result.complete(new WorkerStart.Started(pid));
+      case CallResult.Replied<Pid>(Pid pid) ->
+          delivery.mailTransport.call(
+              new Addressee(name.value(), ""),
+              MailMessage.FillView::new,
+              answer ->
+                  result.complete(
+                      answer.equals(MailMessage.Answer.BUSY)
+                          ? new WorkerStart.Failed("it runs, but its state may not be stored")
+                          : new WorkerStart.Started(pid)));
+    }
+    return WorkerRefs.outsideLocks(result);
   }
 
   /** Otherwise an idle worker would show a conflict that needs no operator. */

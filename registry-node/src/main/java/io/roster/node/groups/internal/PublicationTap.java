@@ -1,6 +1,5 @@
 package io.roster.node.groups.internal;
 
-import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.groups.wire.Publication;
 import java.util.Set;
@@ -9,16 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
 
 /**
- * Numbers what this node publishes, passes it to the subscribers that are not processes, and tells
- * whether a process subscribes. Thread-safe.
+ * Numbers what this node publishes, and passes it to the subscribers that are not processes.
+ * Thread-safe.
  */
 public final class PublicationTap {
 
   private volatile Consumer<Publication> listener = _ -> {};
-  private volatile Predicate<Pid> subscribers = _ -> false;
 
   private final AtomicLong serials = new AtomicLong();
 
@@ -34,14 +31,6 @@ public final class PublicationTap {
   /** Sets the only listener. It runs on the publisher's thread, and must not block. */
   public void listen(Consumer<Publication> action) {
     listener = action;
-  }
-
-  public void setSubscribers(Predicate<Pid> hasTopics) {
-    subscribers = hasTopics;
-  }
-
-  public boolean isSubscriber(Pid process) {
-    return subscribers.test(process);
   }
 
   /** Runs {@code send} with the serial of the next publication. */

@@ -11,8 +11,6 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
-import io.roster.net.internal.codec.LocalCodec;
-import io.roster.net.internal.mail.OnceCall;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.http.internal.HttpFailure.Code;
 import io.roster.worker.WorkerRef;
@@ -78,15 +76,6 @@ public final class JsonCall {
     }
   }
 
-  /** The same for equal messages, however their JSON is written. */
-  public long fingerprint() {
-    try {
-      return messages.codec().unwrap(LocalCodec.class).fingerprint(sample);
-    } catch (Exception _) {
-      return (type + json).hashCode(); // it has no encoding, but a worker of this node takes it
-    }
-  }
-
   @SuppressWarnings("unchecked") // the class of a message is known only at run time
   public static WorkerRef<Object> worker(
       Workers workers, WorkerType<?, ?, ?> type, ProcessName name) {
@@ -101,7 +90,7 @@ public final class JsonCall {
     boolean isQuoted = header.length() > 2 && header.startsWith("\"") && header.endsWith("\"");
     String key = isQuoted ? header.substring(1, header.length() - 1) : header;
     byte[] hash = Hashing.sha256().hashString(caller + "\n" + key, UTF_8).asBytes();
-    return OnceCall.STRICT_KEY_PREFIX + BaseEncoding.base64Url().encode(hash, 0, 18);
+    return "$http/" + BaseEncoding.base64Url().encode(hash, 0, 18);
   }
 
   /** A reply that cannot be written is no fault of the request, which has run. */

@@ -455,13 +455,14 @@ class HttpCallsIT {
   }
 
   @Test
-  void the_admin_port_applies_a_key_where_it_can_and_refuses_none() {
+  void the_admin_port_applies_a_key_where_it_can_and_refuses_it_for_another_message() {
     PortUser keyed = admin.with("Idempotency-Key", "k".repeat(300));
-    for (String body : List.of("{\"cents\":5}", "{ \"cents\": 5 }", "{\"cents\":1}")) {
+    for (String body : List.of("{\"cents\":5}", "{ \"cents\": 5 }")) {
       assertThat(call(keyed, "till%2Fop", "Pay", body).get("exactlyOnce")).hasToString("true");
       assertThat(call(keyed, "plain%2Fop", "Pay", body).get("exactlyOnce")).hasToString("false");
     }
-    assertThat(total("workers/till/op")).isEqualTo(6);
-    assertThat(total("workers/plain/op")).isEqualTo(11);
+    call(keyed, "till%2Fop", "Pay", "{\"cents\":1}").isFailure(409, "key_reused", false);
+    assertThat(total("workers/till/op")).isEqualTo(5);
+    assertThat(total("workers/plain/op")).isEqualTo(10);
   }
 }

@@ -36,9 +36,9 @@ final class ScriptedJobs {
   /** Whether the nodes that start from now on can read the input of a {@link Way#NEWER_JOB}. */
   volatile boolean isDeployed;
 
-  private final JobType<Tell, Tell> plain = define("slow");
-  private final JobType<Tell, Tell> owned = define("owned").withCancelOnDelete();
-  private final JobType<Tell, Tell> newer = define("newer");
+  private final JobType<Tell, Tell> plain = define("slow").withKeepOnDelete();
+  private final JobType<Tell, Tell> owned = define("owned");
+  private final JobType<Tell, Tell> newer = define("newer").withKeepOnDelete();
 
   private final History history;
   private final Collection<ProcessSystem> systems;

@@ -33,8 +33,8 @@ public record CollectionTraits(
   private static final List<Wrapper> WRAPPERS = List.of(Wrapper.values());
 
   /**
-   * Keeps elements in the order in which they are added. It stands in for a comparator in a stored
-   * state, until the user's code rebuilds the collection.
+   * Keeps elements in the order in which they are added. It stands in for a comparator in a state
+   * or message, until the user's code rebuilds the collection.
    */
   @SuppressWarnings("UnnecessaryLambda") // compared by identity
   public static final Comparator<Object> AS_STORED = (unusedLeft, unusedRight) -> 1;

@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Inspection(
     CollectionTraits traits, Object backing, boolean isView, @Nullable String loss) {
+
+  private static final String ACCESS_ORDER = "the access order of a set";
 
   public static Inspection of(Object value) {
     CollectionClass type = CollectionClass.of(value.getClass());
@@ -48,6 +51,14 @@ public record Inspection(
               false,
               "the behaviour of " + value.getClass().getName());
     };
+  }
+
+  /** Whether the {@link #loss} may change where an element goes. */
+  public boolean losesOrder() {
+    return loss != null
+        && (backing instanceof LinkedHashMap
+            || backing instanceof PriorityBlockingQueue
+            || loss.equals(ACCESS_ORDER));
   }
 
   private static Inspection plain(Object value, CollectionTraits traits) {
@@ -123,7 +134,7 @@ public record Inspection(
             : outer.wrapper();
     if (traits.kind().isMap && !outer.kind().isMap) { // Collections.newSetFromMap
       var keys = new CollectionTraits(setFor(traits.kind()), wrapper, traits.comparator());
-      String loss = traits.kind() == ACCESS_ORDERED_MAP ? "the access order of a set" : inner.loss;
+      String loss = traits.kind() == ACCESS_ORDERED_MAP ? ACCESS_ORDER : inner.loss;
       return new Inspection(keys, value, false, loss);
     }
     return new Inspection(

@@ -113,24 +113,25 @@ enum BuiltInType implements StateLayout.Target {
   /** Whether a stored value of this type keeps its meaning as {@code other}, if it decodes. */
   boolean isReadableAs(BuiltInType other) {
     return this == other
-        || isEncodedAs(other)
-        || other.isEncodedAs(this)
-        || (this == ZONED_DATE_TIME && other == OFFSET_DATE_TIME)
-        || ((this == ZONED_DATE_TIME || this == OFFSET_DATE_TIME) && other == LOCAL_DATE_TIME);
+        || isSameAs(other)
+        || other.isSameAs(this)
+        || (this == ZONED_DATE_TIME && other == OFFSET_DATE_TIME);
   }
 
-  /** Not transitive: a string and a {@code BigInteger} are both bytes, but differ in meaning. */
-  private boolean isEncodedAs(BuiltInType plain) {
+  /**
+   * An equal encoding is not enough: a {@code long} of milliseconds also decodes as a {@code
+   * LocalDate}. These texts are refused if they do not parse.
+   */
+  private boolean isSameAs(BuiltInType plain) {
     return switch (this) {
-      case LOCAL_DATE, LOCAL_TIME, ZONE_OFFSET, YEAR, DATE -> plain == INTEGER;
-      case ZONE_ID, CURRENCY, URI, LOCALE -> plain == STRING || plain == BYTES;
-      case STRING, UUID, BIG_INTEGER, PROTOBUF_MESSAGE -> plain == BYTES;
-      case OBJECT, INSTANT, DURATION, NODE_ID, PID, REF, ALIAS -> plain == PROTOBUF_MESSAGE;
-      default -> plain == PROTOBUF_MESSAGE && !parts().isEmpty();
+      case ZONE_ID, CURRENCY, URI -> plain == STRING;
+      case STRING, PROTOBUF_MESSAGE -> plain == BYTES;
+      case OBJECT, INSTANT, DURATION -> plain == PROTOBUF_MESSAGE;
+      default -> false;
     };
   }
 
-  /** The components of a record with the same encoding. Empty if there is no such record. */
+  /** The components of a record with the same encoding and meaning. Empty if there is none. */
   List<BuiltInType> parts() {
     return switch (this) {
       case NAMED -> List.of(STRING, STRING);
@@ -139,8 +140,6 @@ enum BuiltInType implements StateLayout.Target {
       case OFFSET_TIME -> List.of(LOCAL_TIME, ZONE_OFFSET);
       case OFFSET_DATE_TIME -> List.of(LOCAL_DATE, LOCAL_TIME, ZONE_OFFSET);
       case ZONED_DATE_TIME -> List.of(LOCAL_DATE, LOCAL_TIME, ZONE_OFFSET, ZONE_ID);
-      case PERIOD -> List.of(INTEGER, INTEGER, INTEGER);
-      case YEAR_MONTH, MONTH_DAY -> List.of(INTEGER, INTEGER);
       case OPTIONAL_INTEGER -> List.of(INTEGER);
       case OPTIONAL_DOUBLE -> List.of(DOUBLE);
       default -> List.of();

@@ -68,9 +68,6 @@ public final class ConvertedCodec implements ValueCodec {
     }
     if (!isBuiltIn) {
       var unused = fromForm(Copier.copyForLoadCheck(form, converted));
-      if (!state.losses().isEmpty()) {
-        state.requireLoadCheck(); // the codec may rebuild the collection
-      }
     }
   }
 

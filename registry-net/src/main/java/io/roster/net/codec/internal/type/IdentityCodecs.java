@@ -71,7 +71,7 @@ public enum IdentityCodecs implements MessageBody {
       case NAMED -> writeNamed(out, (Named) value);
       case REPLY -> {
         var alias = ((ReplyTo<?>) value).alias();
-        out.setReplyAlias(alias);
+        out.setReply((ReplyTo<?>) value);
         if (!out.isCanonical()) {
           writeNumbered(out, alias.node(), alias.id());
         }

@@ -132,7 +132,12 @@ public final class Activation {
     }
   }
 
-  /** Passivates a worker with an id, unless it has messages. */
+  /** Whether it holds something that a passivation would end. */
+  public boolean isPinned() {
+    return loop.isPinned();
+  }
+
+  /** Passivates a worker with an id, unless it has messages or is pinned. */
   public void evict() {
     loop.evict();
   }

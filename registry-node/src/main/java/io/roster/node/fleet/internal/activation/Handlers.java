@@ -202,6 +202,7 @@ public final class Handlers<S> {
     try {
       Init<S> init = server.start(process.newContext(), args, output);
       if (init instanceof Init.Ok<S>) {
+        checkPin();
         row.onStarted(isNew);
       }
       return init;
@@ -361,10 +362,23 @@ public final class Handlers<S> {
     if (next instanceof Next.Stop<S>(ExitReason reason, S _)
         && Ending.byRule(type.restart(), reason).deletes()) {
       gate.checkDeletion();
+      checkState(
+          mailboxIfAny().filter(DurableMailbox::isStartingBoundJob).isEmpty(),
+          "expected JobType.withKeepOnDelete() for a job whose handler deletes the worker");
+    } else {
+      checkPin();
     }
     checkState(running.excess == null, "the reply cannot be sent: %s", running.excess);
     // Each repeat would repeat its effects, so it may overfill the outbox.
     row.accept(next, gate, running.hasEffects && isRepeatedIfRefused(running, item));
+  }
+
+  /** Fails like the user's code, because only the exit of the process ends what that has taken. */
+  private void checkPin() {
+    Optional<String> refusal = process.refuseNewPin();
+    if (refusal.isPresent()) {
+      throw new IllegalStateException(refusal.get());
+    }
   }
 
   private static boolean isRepeatedIfRefused(CodeRun running, Object item) {
@@ -446,6 +460,11 @@ public final class Handlers<S> {
           }
         };
     var _ = ports.clocks().timers().after(REPEAT_DELAY, () -> process.send(repeat));
+  }
+
+  /** Whether a refused timer or signal waits for its next try. */
+  public boolean hasRepeats() {
+    return repeats > 0;
   }
 
   /** Tells the sender that the message may have run, and counts the step. */

@@ -18,6 +18,9 @@ public interface LoopPort {
 
   long usedNanos();
 
+  /** See {@link ProcessPort#isPinned}. */
+  boolean isPinned();
+
   /** Makes the process ask for its next step. */
   void nudge();
 

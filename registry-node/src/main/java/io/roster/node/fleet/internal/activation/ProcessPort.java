@@ -5,6 +5,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.worker.WorkerContext;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -73,5 +74,25 @@ public interface ProcessPort {
   /** A step has ended with this row. */
   default void onRow(Snapshot row) {}
 
-  default void onPassivated() {}
+  // Pins
+
+  /**
+   * Whether a worker with an id held a timer, a subscription or anything else that would end with
+   * its process, at the last {@link #onRow} or {@link #updatePin}. Thread-safe.
+   */
+  default boolean isPinned() {
+    return false;
+  }
+
+  default void updatePin() {}
+
+  /** Present if the running code has pinned the worker, and the node has no room for that. */
+  default Optional<String> refuseNewPin() {
+    return Optional.empty();
+  }
+
+  /** Why the state of a pinned worker must not grow. */
+  default Optional<String> refuseGrowth() {
+    return Optional.empty();
+  }
 }

@@ -162,18 +162,20 @@ final class Starter<S> {
         .orElseGet(this::launch);
   }
 
-  /** Whether it has started only to expire, or to fill its view. */
+  /** Whether it has started only to expire, or to fill its labels and its view. */
   private boolean needsNoServer() {
     WorkerMail mail = row.mailIfAny();
     boolean isChore =
         (mail != null && mail.isDueSoon())
             ? !mail.mailbox.mail().hasMessages()
-            : held.size() == 1
-                && held.messages().anyMatch(it -> it.body() instanceof MailMessage.FillView);
-    return isChore
-        && !activation.isDeclared()
-        && !activation.hasWake()
-        && !(activation.hasMoved() && ports.listener().isNamed(activation));
+            : held.size() > 0
+                && held.messages().allMatch(it -> it.body() instanceof MailMessage.FillView);
+    return isChore && !activation.isDeclared() && !activation.hasWake() && !hasRunBeforeMove();
+  }
+
+  /** It may have held a subscription, which only its start can renew. */
+  private boolean hasRunBeforeMove() {
+    return activation.hasMoved() && ports.listener().isNamed(activation);
   }
 
   /** Mail creates an id only once it has been admitted, because it may be a late copy. */
@@ -183,7 +185,7 @@ final class Starter<S> {
     }
     // The wake after a split is for the merge, which creates the id if the other side has a state.
     return (past == Past.REMAINS && !loaded.kept().isEmpty())
-        || (!activation.hasCreatingWake() && held.hasOnlyMail());
+        || (!activation.hasCreatingWake() && held.hasOnlyMail() && !hasRunBeforeMove());
   }
 
   private Optional<String> refuseNewId() {

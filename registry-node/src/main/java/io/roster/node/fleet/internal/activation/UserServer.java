@@ -130,6 +130,16 @@ public final class UserServer<S, M, A> {
     return requireNonNull(next, "expected the handler to return a Next, got: null");
   }
 
+  /** Whether a start would now begin with this state. Only a {@link Worker} can be asked. */
+  boolean beginsWith(StateSnapshot initial) {
+    try {
+      return server instanceof Worker<S, M> worker
+          && codec.encodeState(type, worker.initialState()).equals(initial.bytes());
+    } catch (CodecException | RuntimeException _) {
+      return false;
+    }
+  }
+
   /** Sets the state for a continuation, without making it the last good one. */
   void continueWith(S next) {
     state = next;

@@ -54,6 +54,9 @@ public final class WorkerLoop<S> implements LoopPort {
   /** For the idle timeout, or for the next load of a lost row. */
   private volatile Timers.Scheduled timer = () -> false;
 
+  /** Whether the idle timer is set for longer than the timeout, because the worker is pinned. */
+  private boolean hasLongTimer;
+
   private boolean awaitsRoom;
   private volatile boolean hasQueuedNudge;
   private volatile boolean hasQueuedEviction;
@@ -319,6 +322,9 @@ public final class WorkerLoop<S> implements LoopPort {
     long steps = handlers.steps();
     Snapshot latest = row.snapshot();
     process.onRow(latest);
+    if (hasLongTimer && timer.cancel()) {
+      setIdleTimer(type.idleTimeout().orElseThrow());
+    }
     if (!type.durability().holdsAnswers()) {
       output.release(steps);
     }
@@ -345,6 +351,7 @@ public final class WorkerLoop<S> implements LoopPort {
   // Passivation and expiry
 
   private void setIdleTimer(Duration delay) {
+    hasLongTimer = false;
     timer = ports.clocks().timers().after(delay, () -> process.send(this::onIdleTimer));
   }
 
@@ -355,17 +362,26 @@ public final class WorkerLoop<S> implements LoopPort {
       setIdleTimer(rest);
     } else if (row.mailIfAny() != null && row.mail().isDueSoon()) {
       setIdleTimer(Comparators.max(timeout, Duration.ofMillis(Mail.AHEAD_MILLIS)));
-    } else if (!passivate()) {
+    } else if (passivate()) {
+      hasLongTimer = false;
+    } else if (process.isPinned()) {
+      setIdleTimer(timeout.minus(rest)); // another process can end a pin, so look ever more rarely
+      hasLongTimer = true;
+    } else {
       setIdleTimer(Comparators.min(timeout, Duration.ofSeconds(1)));
     }
   }
 
   private boolean passivate() {
-    if (activation.isDeclared() || !endIfIdle(false)) {
+    boolean wasPinned = process.isPinned(); // the message of its last timer may be on its way
+    process.updatePin();
+    if (activation.isDeclared() || wasPinned || process.isPinned()) {
       return false;
     }
-    process.onPassivated();
-    return true;
+    if (activation.life() == Life.SERVING && row.keepUnrepeatableState()) {
+      endStep(null);
+    }
+    return endIfIdle(false);
   }
 
   /** Deletes a state that has expired, and ends a dormant activation that has nothing to do. */
@@ -455,6 +471,11 @@ public final class WorkerLoop<S> implements LoopPort {
   @Override
   public long usedNanos() {
     return usedNanos;
+  }
+
+  @Override
+  public boolean isPinned() {
+    return process.isPinned();
   }
 
   @Override

@@ -206,7 +206,7 @@ final class WorkerMail implements DurableMailbox.Host {
           return Verdict.ANSWERED;
         }
         if (server.isDeleted()) {
-          warnIfResult(post);
+
           return Verdict.RUN; // it creates the worker, and is then admitted again
         }
         posted = read(post.message());
@@ -241,17 +241,6 @@ final class WorkerMail implements DurableMailbox.Host {
   /** A worker that stores only changes may also have no state because it has had none. */
   private boolean isSurelyDeleted() {
     return server.isDeleted() && !type.traits().storesOnChange();
-  }
-
-  private void warnIfResult(Post post) {
-    if (post.sender().startsWith("job.") && isSurelyDeleted() && !activation.isDeclared()) {
-      ports
-          .warnings()
-          .hintOnce(
-              type.alias(),
-              "the result of a job has created a deleted id again;"
-                  + " with JobType.withCancelOnDelete, a deletion ends the worker's jobs");
-    }
   }
 
   /** The message as the server gets it. */
@@ -417,18 +406,6 @@ final class WorkerMail implements DurableMailbox.Host {
   @Override
   public long fingerprint(Object request) {
     return ports.codec().fingerprint(request);
-  }
-
-  @Override
-  public void onReusedKey() {
-    ports
-        .warnings()
-        .warnOnce(
-            type.alias(),
-            "reused key",
-            () ->
-                "a key was used again for another request, which got the first reply and did not run;"
-                    + " use a new key for each request, or refuse such calls with withStrictKeys");
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.activation;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import io.roster.core.server.Next;
 import io.roster.core.time.Ticker;
@@ -129,13 +131,37 @@ final class WorkerRow<S> {
 
   /** The server has started, or has merged a state. */
   void onStarted(boolean isNew) {
-    if (isNew && type.traits().storesOnChange()) {
+    List<String> next = labelsNow();
+    if (isNew && !activation.isDeclared() && mayLeaveOut(requireNonNull(server.good()), next)) {
       blank = server.good();
     }
     if (mail != null && mail.mailbox.prepare(() -> true) != DurableMailbox.Change.NONE) {
       mail.storeSoon();
     }
-    commit(labelsNow(), isNew);
+    commit(next, isNew);
+  }
+
+  /** A reply may show the initial state, and a publication finds only stored topics. */
+  private boolean mayLeaveOut(StateSnapshot initial, List<String> itsLabels) {
+    return type.traits().storesOnChange()
+        || (Labels.topicsIn(itsLabels).isEmpty() && server.beginsWith(initial));
+  }
+
+  /**
+   * Asks again before a passivation, because an initial state can depend on the clock. Returns
+   * whether it has to be stored after all.
+   */
+  boolean keepUnrepeatableState() {
+    if (blank == null || ports.limits().isFrozen() || mayLeaveOut(blank, labels)) {
+      return false;
+    }
+    stopLeavingOut();
+    return true;
+  }
+
+  private void stopLeavingOut() {
+    blank = null;
+    commit(labels, true);
   }
 
   /** Makes the state of the handlers that ran without rollback the last good one. */
@@ -181,7 +207,11 @@ final class WorkerRow<S> {
    */
   private ChangeGate forState(ChangeGate gate) {
     int freed = mail == null ? 0 : mail.mailbox.receivedBytes();
-    return freed == 0 ? gate : (before, after) -> gate.refuseChange(before, after - freed);
+    Optional<String> noRoom = gate == ChangeGate.OPEN ? Optional.empty() : process.refuseGrowth();
+    return freed == 0 && noRoom.isEmpty()
+        ? gate
+        : (before, after) ->
+            gate.refuseChange(before, after - freed).or(() -> noRoom.filter(_ -> after > before));
   }
 
   private void acceptTimed(S state, ChangeGate gate) {
@@ -271,19 +301,41 @@ final class WorkerRow<S> {
     }
   }
 
-  /** Derives the view again, and lets the current step store it. */
+  /** Derives the labels and the view again, and lets the current step store it. */
   private Answer fillView() {
     StateSnapshot state = server.good();
-    if (view == null || state == null || blank != null) {
+    if (state == null) {
+      return Answer.MISSING;
+    }
+    if (blank != null) {
+
+      stopLeavingOut();
+      flushSoon();
+    }
+    fillLabels(state);
+    if (view == null) {
       return Answer.MISSING;
     }
     if (view.fill(state)) {
-      process.send(() -> activation.demand(RowWriter.Demand.FLUSH));
+      flushSoon();
     } else {
       // The row may be from a time when the database had no column for its view.
       activation.demand(RowWriter.Demand.REWRITE);
     }
     return view.answerToFill();
+  }
+
+  private void fillLabels(StateSnapshot state) {
+    List<String> next =
+        Labels.ofStored(type, () -> ports.codec().decodeState(type, state)).orElse(labels);
+    if (!next.equals(labels)) {
+      labels = next;
+      flushSoon();
+    }
+  }
+
+  private void flushSoon() {
+    process.send(() -> activation.demand(RowWriter.Demand.FLUSH));
   }
 
   private ByteString viewNow() {

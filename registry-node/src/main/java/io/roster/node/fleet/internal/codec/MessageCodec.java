@@ -9,12 +9,15 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.common.internal.json.JsonView;
 import io.roster.node.fleet.internal.store.StoredArgs;
@@ -22,7 +25,6 @@ import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,6 +151,15 @@ public final class MessageCodec {
     }
   }
 
+  /** Refuses a message with a null, which would work only while its worker is on this node. */
+  public Optional<CallFailure> refusalOfNull(Object message) {
+    Object body = message instanceof OnceCall call ? call.body() : message;
+    return body instanceof Encoded || !NullSearch.findsNull(body)
+        ? Optional.empty()
+        : refusalOf(body, Integer.MAX_VALUE, CodecException.Kind.NOT_ENCODABLE::equals)
+            .map(CallFailure::of); // the user's own codec may allow it
+  }
+
   /** Empty if the message has no reply address or cannot be encoded. */
   public Optional<Alias> replyAddressOf(Object message) {
     try {
@@ -191,17 +202,8 @@ public final class MessageCodec {
       return previous;
     }
     UnaryOperator<Object> reload = loaded -> form.to().apply(form.from().apply(loaded));
-    List<String> losses = local.checkLosses(form.type(), now, replies::replyTo, reload);
-    if (!losses.isEmpty()) {
-      warnings.warnOnce(type.alias(), "state not restored", () -> describe(losses));
-    }
+    local.checkLosses(form.type(), now, replies::replyTo, reload);
     return new StateSnapshot(now);
-  }
-
-  private static String describe(List<String> losses) {
-    return "its state is stored, but %s will not be restored after a move, a passivation or a restart"
-            .formatted(String.join(" and ", losses))
-        + "; rebuild the collection in a record's constructor or with withStoredForm";
   }
 
   /** Encodes arguments. The empty string stands for none, and needs no layout. */

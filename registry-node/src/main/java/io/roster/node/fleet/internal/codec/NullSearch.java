@@ -13,8 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Looks for a null among the first parts of a message, at a fraction of the cost of encoding. */
-public final class NullSearch {
-  private static final int PARTS_MAX = 64;
+final class NullSearch {
+  private static final int PARTS_MAX = 10_000;
+  private static final int DEPTH_MAX = 64;
   private static final int FOUND = -1;
 
   private static final ClassValue<List<Field>> REFERENCES =
@@ -28,27 +29,31 @@ public final class NullSearch {
 
   private NullSearch() {}
 
-  public static boolean findsNull(Object message) {
+  static boolean findsNull(Object message) {
     try {
-      return search(message, PARTS_MAX) == FOUND;
+      return search(message, PARTS_MAX, 0) == FOUND;
     } catch (IllegalAccessException | RuntimeException _) {
       return false; // a message without a codec is not copied, so its sender may be changing it
     }
   }
 
   /** Returns how many more parts may be visited, or {@link #FOUND}. */
-  private static int search(@Nullable Object part, int budget) throws IllegalAccessException {
+  private static int search(@Nullable Object part, int budget, int depth)
+      throws IllegalAccessException {
     int rest = budget - 1;
     if (part == null) {
       return FOUND;
     }
+    if (depth == DEPTH_MAX) {
+      return rest;
+    }
     if (part instanceof Record && !(part instanceof ReplyTo)) {
       for (Field field : REFERENCES.get(part.getClass())) {
-        rest = rest > 0 ? search(field.get(part), rest) : rest;
+        rest = rest > 0 ? search(field.get(part), rest, depth + 1) : rest;
       }
     } else {
       for (var items = itemsOf(part).iterator(); rest > 0 && items.hasNext(); ) {
-        rest = search(items.next(), rest);
+        rest = search(items.next(), rest, depth + 1);
       }
     }
     return rest;

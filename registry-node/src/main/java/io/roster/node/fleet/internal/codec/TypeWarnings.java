@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal.codec;
 
 import io.roster.core.internal.log.Loggers;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,8 +20,6 @@ public final class TypeWarnings {
 
   private final Map<Key, String> warnings = new ConcurrentHashMap<>();
 
-  private final Set<Key> hints = ConcurrentHashMap.newKeySet();
-
   /**
    * Does nothing if the type already has a warning on this topic.
    *
@@ -31,24 +28,12 @@ public final class TypeWarnings {
    * @param text says what happens and what to change
    */
   public void warnOnce(String type, String topic, Supplier<String> text) {
-    if (!hasWarned(type, topic)) {
+    if (!warnings.containsKey(new Key(type, topic))) {
       String warning = "worker type " + type + ": " + text.get();
       if (warnings.putIfAbsent(new Key(type, topic), warning) == null) {
         LOG.warn("{}", warning);
       }
     }
-  }
-
-  /** Like {@link #warnOnce}, but only for the log, because the author may well intend it. */
-  public void hintOnce(String type, String constantText) {
-    if (hints.add(new Key(type, constantText))) {
-      LOG.warn("worker type {}: {}", type, constantText);
-    }
-  }
-
-  /** Lets a caller skip an expensive check. */
-  public boolean hasWarned(String type, String topic) {
-    return warnings.containsKey(new Key(type, topic));
   }
 
   /** The warnings by a title that consists of type and topic. */

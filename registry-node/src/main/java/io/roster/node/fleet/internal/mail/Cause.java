@@ -16,7 +16,8 @@ import java.util.UUID;
  * <p>An id depends on the receiver, the timer's key or the job's type, and on how many of the same
  * the handler has made before. It does not depend on a message or an input, which can contain the
  * time or a state that the restore has changed. All ids of a chain begin with the time of its first
- * message. The derivation is a stored format: a change gives charges a second key.
+ * message, or of its last timer. The derivation is a stored format: a change gives charges a second
+ * key.
  */
 public final class Cause {
 
@@ -44,6 +45,11 @@ public final class Cause {
 
   UUID nextTimer(String key) {
     return next("timer " + key);
+  }
+
+  /** The id of a timer that fires once, at this time. */
+  static UUID atTime(UUID timer, long dueMillis) {
+    return derive(dueMillis, timer, "due " + dueMillis, 0);
   }
 
   UUID nextJob(String type) {

@@ -57,6 +57,11 @@ public record DeadLetter(
         : Optional.empty();
   }
 
+  /** Whether it is from a timer or a job of its keeper. A retry must not undo a deletion. */
+  boolean endsWithWorker() {
+    return to.isEmpty() && (source.startsWith(TIMER) || message.life() != 0);
+  }
+
   DeadLetter retried() {
     return new DeadLetter(id, source, to, message, reason, attempts, millis, true);
   }

@@ -28,6 +28,18 @@ public final class DraftTimers {
     schedule(key, firstMillis, periodMillis, Optional.empty(), message);
   }
 
+  /**
+   * Sets a timer that fires once, after a delay. In the handler of another worker's send, it is the
+   * next step of that work. A restore shifts its time, which must not give its jobs new keys.
+   */
+  public void scheduleAfterDelay(String key, long dueMillis, Packed message) {
+    var timer =
+        new StoredTimer(
+            key, 0, dueMillis, 0, message, 0, 0, StoredTimer.NONE_HANDLED, Optional.empty());
+    boolean isNextStep = mailbox.isHandlingStored() && mailbox.step().isForOtherWorker();
+    put(timer(key).orElse(null), identified(timer, !isNextStep));
+  }
+
   /** Sets a timer. One that repeats skips the time that the timer with this key has handled. */
   public void schedule(
       String key, long firstMillis, long periodMillis, Optional<TickRule> rule, Packed message) {
@@ -40,7 +52,7 @@ public final class DraftTimers {
     long due = firstMillis + skipped * periodMillis;
     put(
         known,
-        identified(new StoredTimer(key, 0, due, periodMillis, message, 0, 0, handled, rule)));
+        identified(new StoredTimer(key, 0, due, periodMillis, message, 0, 0, handled, rule), true));
   }
 
   /**
@@ -61,7 +73,8 @@ public final class DraftTimers {
     long due = rule.tickAfter(start);
     put(
         known,
-        identified(new StoredTimer(key, 0, due, 0, message, 0, 0, handled, Optional.of(rule))));
+        identified(
+            new StoredTimer(key, 0, due, 0, message, 0, 0, handled, Optional.of(rule)), true));
   }
 
   /**
@@ -86,16 +99,20 @@ public final class DraftTimers {
   }
 
   /**
-   * A timer that a stored message sets continues its chain. One that fires once does so whenever it
-   * is due. The ticks of a repeating one differ by their due times, so only its id is derived.
+   * A timer that a stored message sets continues its chain. The ticks of a repeating one differ by
+   * their due times, so only its id is derived.
+   *
+   * @param countsTime whether one that fires once has another cause at another time. Otherwise a
+   *     timer that sets the next one would use up the keys of past jobs after a restore
    */
-  private StoredTimer identified(StoredTimer timer) {
+  private StoredTimer identified(StoredTimer timer, boolean countsTime) {
     if (!mailbox.isHandlingStored()) {
       return timer.withId(host.random());
     }
     UUID cause = mailbox.step().cause().nextTimer(timer.key());
     long id = (cause.getMostSignificantBits() << 52) ^ cause.getLeastSignificantBits();
-    Packed message = timer.repeats() ? timer.message() : timer.message().withCause(cause);
+    UUID once = countsTime ? Cause.atTime(cause, timer.dueMillis()) : cause;
+    Packed message = timer.repeats() ? timer.message() : timer.message().withCause(once);
     return timer.withId(id).with(message, timer.rule());
   }
 

@@ -4,11 +4,13 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
+import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /** The labels under which a store finds a row. Their form is stored. */
@@ -42,6 +44,18 @@ public final class Labels {
     derive("tags", traits.tags(), state).forEach(tag -> labels.add(tag(type, tag)));
     derive("topics", traits.topics(), state).forEach(it -> labels.add(topic(checked("topic", it))));
     return List.copyOf(labels);
+  }
+
+  /** Empty if the type has no labels, or if its code fails on the state, as each message would. */
+  public static <S> Optional<List<String>> ofStored(WorkerType<S, ?, ?> type, Callable<S> state) {
+    Traits<S> traits = type.traits();
+    try {
+      return traits.tags().isEmpty() && traits.topics().isEmpty()
+          ? Optional.empty()
+          : Optional.of(of(type.alias(), traits, state.call()));
+    } catch (Exception _) {
+      return Optional.empty();
+    }
   }
 
   private static <S> Collection<String> derive(

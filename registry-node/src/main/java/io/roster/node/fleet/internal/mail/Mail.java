@@ -206,8 +206,10 @@ public record Mail(
 
   /** What outlasts the deletion of the state. Empty if the row may go. */
   public Optional<Mail> remains(long nowMillis) {
+    var letters = letters().minus(dead.stream().filter(DeadLetter::endsWithWorker).toList());
     Mail rest =
-        new Mail(calls.withoutWaiting(), receipts.withoutLives(), outbox, NONE.timers, dead, 0, 0);
+        new Mail(
+            calls.withoutWaiting(), receipts.withoutLives(), outbox, NONE.timers, letters, 0, 0);
     return Optional.of(rest).filter(it -> it.hasMessages() || nowMillis < it.endMillis(true));
   }
 

@@ -37,6 +37,7 @@ public final class MailStep {
   final List<Reply> replies = new ArrayList<>(1);
   int sendsWithRoom;
   boolean hasGrown;
+  boolean hasBoundJob;
 
   MailStep(DurableMailbox.Host host, Mail mail, @Nullable Object subject) {
     this.host = host;
@@ -100,6 +101,13 @@ public final class MailStep {
         });
   }
 
+  /** Whether it handles a reliable send from another worker, and not the message of a job. */
+  boolean isForOtherWorker() {
+    return subject instanceof Post post
+        && !post.sender().equals(host.name())
+        && !post.sender().startsWith("job.");
+  }
+
   Cause cause() {
     if (cause == null) {
       cause =
@@ -121,8 +129,9 @@ public final class MailStep {
     return Cause.root(millis, id);
   }
 
-  /** Names the time from now until the worker is deleted. Positive. */
+  /** For a job: names the time from now until the worker is deleted. Positive. */
   public long life() {
+    hasBoundJob = true;
     if (draft.lives().isEmpty()) {
       draft = draft.with(draft.receipts().withLife(host.random() >>> 1 | 1));
     }

@@ -56,7 +56,8 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
    * @param keyMillis until when the key counts; zero without a key
    * @param waiting until the worker replies: the address that it has, and then those of repeats
    * @param reply absent while it waits, if the reply has no codec, and if the worker has ended
-   * @param request the fingerprint of the message; zero without a key, or if it is unknown
+   * @param request the fingerprint of the message; zero without a key, or if a release has stored
+   *     none
    */
   public record Call(
       long caller,
@@ -77,7 +78,7 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
     }
 
     boolean hasOtherRequest(long fingerprint) {
-      return request != 0 && fingerprint != 0 && request != fingerprint;
+      return request != 0 && request != fingerprint;
     }
 
     boolean isOf(OnceCall call) {

@@ -144,7 +144,7 @@ public final class WorkerInspector {
     return Waits.await(answer, DECISION_WAIT, Answer.BUSY).kind();
   }
 
-  /** Asks an id to derive and store its view. */
+  /** Asks an id to derive and store its labels and its view. */
   public CompletableFuture<Answer.Kind> fillView(ProcessName name) {
     var answer = new CompletableFuture<Answer.Kind>();
     mailTransport.call(

@@ -44,8 +44,7 @@ final class FakeMailboxHost implements DurableMailbox.Host {
 
   long now = START;
   int attemptsMax = 1;
-  int reusedKeys;
-  boolean hasStrictKeys;
+
   boolean hasRoom = true;
   boolean isLeaving;
   Optional<Duration> expiry = Optional.empty();
@@ -77,7 +76,6 @@ final class FakeMailboxHost implements DurableMailbox.Host {
   public Traits<?> traits() {
     return new Traits<String>(
         Optional.of(Duration.ofMillis(KEYS_KEPT)),
-        hasStrictKeys,
         OUTBOX_MAX,
         new Traits.Retries(attemptsMax, Duration.ofMillis(5)),
         Optional.empty(),
@@ -95,15 +93,10 @@ final class FakeMailboxHost implements DurableMailbox.Host {
     return now;
   }
 
-  /** Unknown for the empty string. */
+  /** Unknown for "no codec". */
   @Override
   public long fingerprint(Object request) {
-    return request.hashCode();
-  }
-
-  @Override
-  public void onReusedKey() {
-    reusedKeys++;
+    return request.equals("no codec") ? 0 : (long) request.hashCode() << 1 | 1;
   }
 
   @Override

@@ -10,8 +10,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which attempts of exactly-once calls a mailbox runs, and what the others are told. */
 class RememberedCallsTest extends MailboxFixture {
@@ -148,27 +146,12 @@ class RememberedCallsTest extends MailboxFixture {
   }
 
   @Test
-  void another_request_with_a_key_gets_the_first_reply_and_is_reported() {
+  void a_key_refuses_another_request_and_one_without_a_hash() {
     apply(keyed(1, "key", "pay"), "paid");
 
-    assertThat(answer(keyed(2, "key", "pay"))).isEqualTo("paid");
-    assertThat(host.reusedKeys).isZero();
-    assertThat(answer(keyed(3, "key", "refund"))).isEqualTo("paid");
-    assertThat(host.reusedKeys).isOne();
-  }
-
-  @ParameterizedTest(name = "strict by its type: {0}")
-  @ValueSource(booleans = {true, false})
-  void a_strict_key_refuses_only_a_request_that_is_known_to_differ(boolean isByType) {
-    host.hasStrictKeys = isByType;
-    String key = isByType ? "key" : OnceCall.STRICT_KEY_PREFIX + "key";
-    apply(keyed(1, key, "pay"), "paid");
-    apply(keyed(2, key + "2", ""), "unknown");
-
-    assertRefused(keyed(3, key, "refund"), FailurePhrases.REUSED_KEY);
-    assertThat(answer(keyed(4, key, "pay"))).isEqualTo("paid");
-    assertThat(answer(keyed(5, key, ""))).isEqualTo("paid");
-    assertThat(answer(keyed(6, key + "2", "refund"))).isEqualTo("unknown");
+    assertRefused(keyed(2, "key", "refund"), FailurePhrases.REUSED_KEY);
+    assertRefused(keyed(3, "key", "no codec"), "can be encoded");
+    assertThat(answer(keyed(4, "key", "pay"))).isEqualTo("paid");
   }
 
   @Test

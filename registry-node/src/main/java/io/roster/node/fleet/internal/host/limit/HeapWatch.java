@@ -6,6 +6,8 @@ import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.fleet.internal.activation.Activation;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -14,7 +16,10 @@ import org.slf4j.Logger;
 /**
  * Passivates workers when the heap is tight. An estimate from the sizes of their states reacts at
  * once. What garbage collections leave shows later if that was too low. Confined to the fleet's
- * part, except for {@link #add}, {@link #bytesMax} and {@link #isShort}.
+ * part, except for the methods that add, refuse or only read.
+ *
+ * <p>A <i>pinned</i> worker holds something that a passivation would end, such as a timer. It
+ * stays, so the pinned workers have a limit of their own.
  */
 public final class HeapWatch {
 
@@ -34,6 +39,16 @@ public final class HeapWatch {
   /** Of that limit. */
   private static final double ESTIMATE_GOAL = 0.8;
 
+  /** Of that limit: when no further worker is pinned, and when the pinned ones cannot grow. */
+  private static final double NEW_PINS_MAX = 0.6;
+
+  private static final double PINNED_MAX = 0.75;
+
+  private static final Optional<String> PINS_REFUSED =
+      Optional.of(
+          "workers with timers, subscriptions, monitors, links, locks or further names fill the heap"
+              + " of its node; use WorkerContext.schedule and WorkerType.withTopics, or add memory");
+
   private static final int WORKER_BYTES = 2_000;
 
   /** A state is in memory as bytes, and as objects that are usually larger. */
@@ -48,6 +63,11 @@ public final class HeapWatch {
   private final double capacity = (double) HeapGauge.oldBytesMax();
 
   private final LongAdder estimate = new LongAdder();
+  private final AtomicLong pinned = new AtomicLong();
+
+  /** Whether the last collection has shown a tight heap that is mostly the pinned workers'. */
+  private volatile boolean arePinsHeavy;
+
   private final LogLimit notices = LogLimit.everySeconds(10);
   private long estimatedNanos = System.nanoTime();
   private volatile long bytesMax = (long) (ESTIMATE_MAX * Runtime.getRuntime().maxMemory());
@@ -71,6 +91,25 @@ public final class HeapWatch {
 
   public void add(long bytes) {
     estimate.add(bytes);
+  }
+
+  /** Counts the part of the estimate that is pinned. */
+  public void addPinned(long bytes) {
+    if (bytes != 0) {
+      pinned.addAndGet(bytes);
+    }
+  }
+
+  public Optional<String> refuseNewPin() {
+    return refusePins(NEW_PINS_MAX);
+  }
+
+  public Optional<String> refusePinnedGrowth() {
+    return refusePins(PINNED_MAX);
+  }
+
+  private Optional<String> refusePins(double share) {
+    return arePinsHeavy || pinned.get() > share * bytesMax ? PINS_REFUSED : Optional.empty();
   }
 
   /**
@@ -117,7 +156,7 @@ public final class HeapWatch {
   }
 
   private static Stream<Activation> withIds(Stream<Activation> activations) {
-    return activations.filter(activation -> !activation.isDeclared());
+    return activations.filter(activation -> !activation.isDeclared() && !activation.isPinned());
   }
 
   private double estimatedExcess(long storeBytes) {
@@ -139,6 +178,10 @@ public final class HeapWatch {
       gauge.forget();
       return 0;
     }
+    // Without a new reading, the heap in use shows that the last one is outdated.
+    long used = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    boolean isTight = live == 0 ? arePinsHeavy && used > LIVE_MAX * capacity : live > LIVE_MAX;
+    arePinsHeavy = isTight && 2 * pinned.get() > estimate.sum();
     if (live <= LIVE_MAX) {
       return 0;
     }

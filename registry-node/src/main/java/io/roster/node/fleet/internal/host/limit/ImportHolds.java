@@ -75,6 +75,11 @@ public final class ImportHolds {
         .map(bits -> new NameFilter(bits.toByteArray()));
   }
 
+  /** Whether the last reading has found an import. */
+  public boolean hasAny() {
+    return !filters.isEmpty();
+  }
+
   /** Whether the directory agrees with the last reading about this hold. */
   public boolean isCurrent(ShardId hold) {
     return filters.containsKey(hold) == directory.find(hold).isPresent();

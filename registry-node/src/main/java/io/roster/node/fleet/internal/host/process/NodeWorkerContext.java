@@ -193,7 +193,9 @@ public record NodeWorkerContext(
         dueOf(key, Duration.ZERO)
             .filter(_ -> handlers.isStarting())
             .orElseGet(() -> now().plus(delay));
-    schedule(key, time, message);
+    mailbox("schedule")
+        .timers()
+        .scheduleAfterDelay(checked(key), millisOf(time), pack(ownType, message));
   }
 
   @Override
@@ -313,25 +315,14 @@ public record NodeWorkerContext(
   }
 
   @Override
-  public Timers.Scheduled sendAfter(Duration delay, Object message) {
-    if (ownType.idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
-      TypeAdvice.onFleetingTimer(services.warnings, ownType);
-    }
-    return WorkerContext.super.sendAfter(delay, message);
-  }
-
-  @Override
   public Timers timers() {
     ProcessRuntime.of(self.system()).onEffect();
-    return self.system().timers();
+    return PinningTimers.of(self);
   }
 
   @Override
   public void subscribe(String topic) {
     var _ = services.topics.subscribe(topic, self.pid());
-    if (ownType.isPerId()) {
-      TypeAdvice.onFleetingSubscription(services.warnings, ownType);
-    }
   }
 
   @Override

@@ -121,7 +121,8 @@ final class WorkerBoundary implements Boundary {
     }
     if (handlers.canUndo(call) && !FixedSize.isSmall(reply)) {
       codec()
-          .refusalOf(reply, process.shared.messageBytesMax(), CodecException.Kind.LIMIT::equals)
+          .refusalOf(
+              reply, process.shared.messageBytesMax(), it -> it != CodecException.Kind.UNKNOWN_TYPE)
           .map(it -> it + (it instanceof SendResult.TooLarge ? " (roster.message-max)" : ""))
           .ifPresent(run::onReplyTooLarge);
     }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElseGet;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.identity.Ref;
 import io.roster.core.internal.hook.Labelled;
 import io.roster.core.internal.process.HostedProcess;
 import io.roster.core.internal.process.SignalGateway;
@@ -39,12 +38,12 @@ import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
-import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
@@ -66,7 +65,6 @@ public final class WorkerProcess
       ProcessSystem system,
       SignalGateway gateway,
       FailureLog log,
-      PublicationTap publications,
       ActivationPorts ports,
       Envelopes envelopes,
       CallProbes probes,
@@ -105,6 +103,7 @@ public final class WorkerProcess
   private int postponed;
   private long idleTimeoutNanos = Machine.NEVER;
   private volatile long weight;
+  private volatile boolean isPinned;
 
   private WorkerProcess(Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
     this.shared = shared;
@@ -180,15 +179,7 @@ public final class WorkerProcess
         yield next();
       }
       case WorkerBoundary.OwnMessage own -> receive(self.envelope(own.body()), own.origin());
-      default -> {
-        Signal.Message envelope = self.envelope(message);
-        Ref call = envelope.monitor();
-        // A call from another node has been encoded, so it has no null.
-        if (call == null || call.node().equals(pid.node())) {
-          TypeAdvice.checkForNull(shared.ports, type, message);
-        }
-        yield receive(envelope, Origin.OTHERS);
-      }
+      default -> receive(self.envelope(message), Origin.OTHERS);
     };
   }
 
@@ -289,7 +280,10 @@ public final class WorkerProcess
   }
 
   private void abandon(ExitReason reason) {
-    TypeAdvice.onSlowExit(shared.ports.warnings(), type, MOVE_EXIT_MAX);
+    String text =
+        "in a move, terminate or a child took more than %d s, so the successor started meanwhile"
+            .formatted(MOVE_EXIT_MAX.toSeconds());
+    shared.ports.warnings().warnOnce(type.alias(), "slow exit", () -> text);
     killChildren();
     hosted.abandon(reason);
   }
@@ -339,17 +333,19 @@ public final class WorkerProcess
   @Override
   public void onExit(Pid process, ExitReason reason) {
     if (process.equals(pid)) {
-      weigh(0);
+      weigh(0, false);
       loop.onExit(reason);
     }
   }
 
   /** A handler can outlast its killed process, so two threads may call it. */
-  private void weigh(long bytes) {
+  private void weigh(long bytes, boolean pins) {
     synchronized (runs) {
       long next = bytes == 0 || isKilled() ? 0 : bytes;
       shared.heap.add(next - weight);
+      shared.heap.addPinned((pins ? next : 0) - (isPinned ? weight : 0));
       weight = next;
+      isPinned = pins;
     }
   }
 
@@ -452,19 +448,40 @@ public final class WorkerProcess
 
   @Override
   public void onRow(Snapshot row) {
-    long bytes = HeapWatch.bytesOf(row.size());
-    if (bytes != weight) {
-      weigh(bytes);
+    update(HeapWatch.bytesOf(row.size()));
+  }
+
+  private void update(long bytes) {
+    boolean pins = holdsResources();
+    if (bytes != weight || pins != isPinned) {
+      weigh(bytes, pins);
     }
   }
 
+  private boolean holdsResources() {
+    return !activation.isDeclared()
+        && (idleTimeoutNanos != Machine.NEVER
+            || handlers.hasRepeats()
+            || hosted.holdsResources(this));
+  }
+
   @Override
-  public void onPassivated() {
-    if (!hosted.timerMessages().isEmpty()) {
-      TypeAdvice.onFleetingTimer(shared.ports.warnings(), type);
-    }
-    if (shared.publications.isSubscriber(pid)) {
-      TypeAdvice.onFleetingSubscription(shared.ports.warnings(), type);
-    }
+  public boolean isPinned() {
+    return isPinned;
+  }
+
+  @Override
+  public void updatePin() {
+    update(weight);
+  }
+
+  @Override
+  public Optional<String> refuseNewPin() {
+    return isPinned ? Optional.empty() : shared.heap.refuseNewPin().filter(_ -> holdsResources());
+  }
+
+  @Override
+  public Optional<String> refuseGrowth() {
+    return isPinned ? shared.heap.refusePinnedGrowth() : Optional.empty();
   }
 }

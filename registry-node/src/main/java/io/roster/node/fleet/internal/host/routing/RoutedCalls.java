@@ -68,7 +68,13 @@ public final class RoutedCalls {
       if (caller.serial() != 0 && caller.equals(envelopes.processOf(to.worker()))) {
         return CallResult.failed(new CallFailure.CallingSelf(caller));
       }
-      envelopes.call(to, Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
+      Object message = build.apply(ReplyTo.of(system, request));
+      Optional<CallFailure> invalid = codec.refusalOfNull(message);
+      if (invalid.isPresent()) {
+        request.cancel();
+        return CallResult.failed(invalid.get());
+      }
+      envelopes.call(to, Kind.MESSAGE, request, message);
       Outcome outcome = request.awaitDeadline(rest);
       if (!hasMissed(outcome)) {
         return CallResult.of(outcome);
@@ -95,7 +101,7 @@ public final class RoutedCalls {
       throw e;
     }
     var call = new Pending<R>(to, request, message, Comparators.min(timeout, TIMEOUT_MAX));
-    Optional<CallFailure> refusal = add(call);
+    Optional<CallFailure> refusal = codec.refusalOfNull(message).or(() -> add(call));
     if (refusal.isPresent()) {
       request.cancel();
       CallResult<R> refused = CallResult.failed(refusal.get());

@@ -32,6 +32,10 @@ public record RoutedCasts(
   private static final long POLL_MILLIS = 50;
 
   CallResult<SendResult.Delivered> cast(Envelopes.Address to, Object message, Duration timeout) {
+    Optional<CallFailure> invalid = types.codec().refusalOfNull(message);
+    if (invalid.isPresent()) {
+      return CallResult.failed(invalid.get());
+    }
     if (locator.runningProcess(to).isEmpty()) {
       Optional<CallFailure> refusal =
           mayCastUnstarted(to) ? checks.predictFailure(to) : awaitStart(to, timeout);
