@@ -3,7 +3,7 @@ package io.roster.node.internal;
 import static java.util.stream.Collectors.toSet;
 
 import io.roster.net.membership.Member;
-import io.roster.net.membership.Membership;
+import java.util.function.Supplier;
 import io.roster.node.config.HostPort;
 import io.roster.node.quorum.internal.protocol.MajorityInput;
 import io.roster.node.quorum.internal.protocol.MajorityList;
@@ -28,28 +28,27 @@ record SeedCount(
    * @param ask returns the addresses at which a node answers that knows this one. A seed may have
    *     another address than the one that it advertises
    */
-  MajorityInput.Seeds count(Membership gossip, UnaryOperator<List<InetSocketAddress>> ask) {
-    List<InetSocketAddress> counted = inFamilyOf(gossip.self().gossipAddress());
+  MajorityInput.Seeds count(InetSocketAddress own, Supplier<List<Member>> members, UnaryOperator<List<InetSocketAddress>> ask) {
+    List<InetSocketAddress> counted = inFamilyOf(own);
     int total = counted.size() + unresolved.size();
     var silent = new ArrayList<>(counted);
-    up(gossip).forEach(it -> silent.remove(it.gossipAddress()));
+    up(members).forEach(it -> silent.remove(it.gossipAddress()));
     if (!silent.isEmpty() && 2 * (counted.size() - silent.size()) <= total) {
       silent.removeAll(ask.apply(List.copyOf(silent)));
     }
     // After the questions, so that it has the nodes that have answered.
-    List<Member> up = up(gossip);
+    List<Member> up = up(members);
     List<String> absent = List.of();
     if (total > 0 && 2 * (counted.size() - silent.size()) <= total) {
       absent = Stream.concat(texts(silent), unresolved.stream()).toList();
     } else if (up.size() == 1) {
       absent = texts(remembered).limit(MajorityList.SIZE_MAX).toList();
     }
-    var members = up.stream().map(Member::id).collect(toSet());
-    return new MajorityInput.Seeds(absent.isEmpty(), absent, members);
+    return new MajorityInput.Seeds(absent.isEmpty(), absent, up.stream().map(Member::id).collect(toSet()));
   }
 
-  private static List<Member> up(Membership gossip) {
-    return gossip.members().stream().filter(Member::isUp).toList();
+  private static List<Member> up(Supplier<List<Member>> members) {
+    return members.get().stream().filter(Member::isUp).toList();
   }
 
   /** A name such as localhost has an IPv4 and an IPv6 address, and is still one seed. */

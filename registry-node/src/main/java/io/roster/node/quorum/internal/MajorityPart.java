@@ -17,7 +17,6 @@ import io.roster.node.quorum.internal.protocol.MajorityInput;
 import io.roster.node.quorum.internal.protocol.MajorityMachine;
 import io.roster.node.quorum.internal.protocol.MajorityMemory;
 import io.roster.node.quorum.internal.protocol.MajorityMessage;
-import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureStatus;
 import io.roster.node.quorum.wire.MajorityCodec;
@@ -127,7 +126,7 @@ final class MajorityPart {
 
   /** A renewal promises nothing, so a slow disk need not cost the node its lease. */
   private static boolean isRenewal(MajorityEffect.Send send) {
-    return send.message() instanceof MajorityMessage.OfLease(QuorumMessage.Renew _);
+    return send.message() instanceof MajorityMessage.Poll;
   }
 
   private static void send(Transport transport, MajorityEffect.Send send) {

@@ -1,5 +1,10 @@
 package io.roster.node.quorum.wire;
 
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
+import java.util.Arrays;
+import io.roster.node.quorum.internal.protocol.QuorumMessage;
+import java.util.SortedSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -43,19 +48,28 @@ public final class MajorityCodec {
               .setAsk(toProto(ask))
               .setHasForgotten(hasForgotten)
               .addAllLeases(toProto(leaseNanos));
+      case MajorityMessage.Poll(var members, var request) ->
+          frame
+              .setOfLease(QuorumCodec.toProto(request))
+              .addAllMembers(members.stream().map(IdentityWire::toProto).toList());
       case MajorityMessage.OfLease(var ofLease) -> frame.setOfLease(QuorumCodec.toProto(ofLease));
     }
     return frame.build().toByteString();
   }
 
   public static byte[] encode(MajorityMemory memory) {
-    return Memory.newBuilder()
+    byte[] body = Memory.newBuilder()
         .setList(toProto(memory.list()))
         .setPromised(toProto(memory.promised()))
         .setSinceIncarnation(memory.sinceIncarnation())
         .setIsAlone(memory.isAlone())
         .build()
         .toByteArray();
+    return Bytes.concat(checksum(body), body);
+  }
+
+  private static byte[] checksum(byte[] body) {
+    return Hashing.crc32c().hashBytes(body).asBytes();
   }
 
   private static Hello.Builder toProto(MajorityMessage.Hello hello) {
@@ -115,8 +129,12 @@ public final class MajorityCodec {
   }
 
   public static MajorityMemory decodeMemory(byte[] bytes) throws WireException {
+    byte[] body = Arrays.copyOfRange(bytes, Math.min(Integer.BYTES, bytes.length), bytes.length);
+    if (!Arrays.equals(bytes, Bytes.concat(checksum(body), body))) {
+      throw new WireException("expected a majority list, got: a wrong checksum");
+    }
     try {
-      var memory = Memory.parseFrom(bytes);
+      var memory = Memory.parseFrom(body);
       return new MajorityMemory(
           fromProto(memory.getList()),
           fromProto(memory.getPromised()),
@@ -137,7 +155,12 @@ public final class MajorityCodec {
               fromProto(frame.getConsent().getAsk()),
               frame.getConsent().getHasForgotten(),
               fromProto(frame.getConsent().getLeasesList()));
-      case OF_LEASE -> new MajorityMessage.OfLease(QuorumCodec.decode(frame.getOfLease()));
+      case OF_LEASE ->
+          switch (QuorumCodec.decode(frame.getOfLease())) {
+            case QuorumMessage.Renew request ->
+                new MajorityMessage.Poll(members(frame.getMembersList()), request);
+            case QuorumMessage other -> new MajorityMessage.OfLease(other);
+          };
       case MESSAGE_NOT_SET ->
           throw new WireException("expected a message about the majority list, got: another kind");
     };
@@ -162,17 +185,22 @@ public final class MajorityCodec {
     return new MajorityMessage.Ask(fromProto(ask.getTerm()), fromProto(ask.getList()));
   }
 
-  private static MajorityList fromProto(MemberList proto) throws WireException {
+  private static SortedSet<NodeId> members(List<io.roster.proto.identity.NodeId> protos)
+      throws WireException {
     var members = ImmutableSortedSet.<NodeId>naturalOrder();
-    for (var member : proto.getMembersList()) {
+    for (var member : protos) {
       members.add(IdentityWire.fromProto(member));
     }
+    return members.build();
+  }
+
+  private static MajorityList fromProto(MemberList proto) throws WireException {
     var list =
         new MajorityList(
             fromProto(proto.getOrigin()),
             fromProto(proto.getTerm()),
             proto.getVersion(),
-            members.build());
+            members(proto.getMembersList()));
     if (list.names().isEmpty() || list.names().size() != proto.getMembersCount()) {
       throw new WireException("expected members with different names, got: " + list.members());
     }

@@ -2,7 +2,7 @@ package io.roster.testkit.quorum;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
-import static org.assertj.core.api.Assertions.assertThat;
+import static com.google.common.base.Verify.verify;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultiset;
@@ -151,7 +151,7 @@ final class ListSim {
     if (lastNanos == null || !target.id.equals(to)) {
       return;
     }
-    assertThat(target.knowsLists).as("%s can read %s", to, message).isTrue();
+    verify(target.knowsLists, "%s cannot read %s", to, message);
     messages++;
     long delayNanos = random.nextLong(Duration.ofMillis(delayMillisMax).toNanos());
     long atNanos = Math.max(lastNanos, simulation.nowNanos() + delayNanos);
@@ -167,7 +167,8 @@ final class ListSim {
 
   private static MajorityMessage overTheWire(NodeId to, MajorityMessage message) {
     try {
-      return message instanceof MajorityMessage.OfLease && to.incarnation() % 4 != 0
+      return (message instanceof MajorityMessage.Poll || message instanceof MajorityMessage.OfLease)
+ && to.incarnation() % 4 != 0
           ? message // faster
           : MajorityCodec.decode(to, MajorityCodec.encode(to, message)).orElseThrow();
     } catch (WireException e) {
@@ -218,7 +219,12 @@ final class ListSim {
 
   /** Waits until all running nodes hold a lease, and have the same list of the wanted size. */
   void awaitCalm() {
-    simulation.runUntil("calm", RECOVERY_MAX, this::isCalm);
+    for (long steps = RECOVERY_MAX.dividedBy(STEP); !isCalm(); steps--) {
+      if (steps == 0) {
+        throw simulation.failure("still not calm after " + RECOVERY_MAX, null);
+      }
+      simulation.runFor(STEP);
+    }
   }
 
   private boolean isCalm() {

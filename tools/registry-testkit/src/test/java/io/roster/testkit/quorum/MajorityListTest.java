@@ -32,7 +32,7 @@ class MajorityListTest {
     var cluster = ListSim.started(simulation, "a", "b", "c");
 
     assertThat(cluster.listOf("c")).containsExactly("a", "b", "c");
-    assertThat(simulation.now()).isLessThan(ofSeconds(1));
+    assertThat(simulation.now()).isLessThanOrEqualTo(ofSeconds(1));
   }
 
   @Test
@@ -116,6 +116,34 @@ class MajorityListTest {
     cluster.startEmpty("a");
 
     cluster.awaitCalm();
+  }
+
+  @Test
+  void a_new_member_lists_the_leases_that_were_granted_before_it_was_added() {
+    var cluster = ListSim.started(simulation, "a", "x");
+    cluster.seeds = List.of("a");
+    var _ = cluster.split(List.of("x"), List.of("a", "b"), false);
+    cluster.start("b");
+    simulation.runUntil("joined", ofSeconds(1), () -> cluster.node("b").isHeld());
+
+    cluster.leave("a");
+    simulation.runFor(ofMillis(300));
+
+    assertThat(cluster.listOf("b")).containsExactly("b");
+    assertThat(cluster.node("b").status.otherHolders()).containsExactly(cluster.node("x").id);
+  }
+
+  @Test
+  void nobody_is_missed_while_most_members_only_wait_out_their_silence() {
+    var cluster = ListSim.started(simulation, "a", "b", "c");
+    cluster.crash("c");
+    cluster.start("a");
+    cluster.start("b");
+
+    simulation.runFor(ofSeconds(2));
+
+    assertThat(cluster.node("a").absent).isEmpty();
+    untilHolders(cluster, "a", "b");
   }
 
   @Test

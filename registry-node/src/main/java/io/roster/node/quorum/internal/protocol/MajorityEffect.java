@@ -13,7 +13,10 @@ public sealed interface MajorityEffect {
   /** Never a {@link TenureEffect.Send} or {@link TenureEffect.Left}. */
   record OfLease(TenureEffect effect) implements MajorityEffect {}
 
-  /** The members without a link. Before the first list, the seeds and nodes that it waits for. */
+  /**
+   * The members without a link, unless the others are about to grant a lease. Before the first
+   * list, the seeds and nodes that it waits for.
+   */
   record Absent(List<String> nodes) implements MajorityEffect {}
 
   /** The node may stop. */

@@ -1,5 +1,6 @@
 package io.roster.node.quorum.internal.protocol;
 
+import io.roster.node.quorum.internal.protocol.MajorityMessage.Poll;
 import static io.roster.node.quorum.internal.protocol.MajorityList.OLDEST_FIRST;
 
 import io.roster.core.identity.NodeId;
@@ -48,6 +49,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
   private Phase phase = Phase.STAYING;
   private long handOverUntilNanos = NEVER;
   private long helloNanos;
+  private long memberLinkedNanos;
   private long stuckSinceNanos = NEVER;
 
   private enum Phase {
@@ -66,6 +68,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
     tenure = new TenureMachine(self, Set.of(), nowNanos);
     keeper = new ListKeeper(self, peers);
     helloNanos = nowNanos + HELLO_NANOS;
+    memberLinkedNanos = nowNanos;
   }
 
   @Override
@@ -81,7 +84,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
       }
       case MajorityInput.Received(var from, var message) -> {
         receive(from, message, nowNanos);
-        if (message instanceof MajorityMessage.OfLease) {
+        if (message instanceof Poll || message instanceof MajorityMessage.OfLease) {
           return takeEffects(); // frequent, and the next tick is soon enough
         }
       }
@@ -126,6 +129,9 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
 
   private void link(NodeId peer, boolean knowLists, long nowNanos) {
     peers.link(peer);
+    if (status.voters().contains(peer.name())) {
+      memberLinkedNanos = nowNanos;
+    }
     if (knowLists) {
       greet(List.of(peer), nowNanos);
       toTenure(new TenureInput.LinkUp(peer), nowNanos);
@@ -148,12 +154,15 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
         }
       }
       case Consent consent -> consented(from, consent, nowNanos);
-      case MajorityMessage.OfLease(QuorumMessage.Renew renew)
-          when !renew.voters().equals(status.voters()) ->
-          greet(List.of(from), nowNanos);
+      case Poll poll when !poll.members().equals(members()) -> greet(List.of(from), nowNanos);
+      case Poll poll -> toTenure(new TenureInput.Received(from, poll.request()), nowNanos);
       case MajorityMessage.OfLease(var ofLease) ->
           toTenure(new TenureInput.Received(from, ofLease), nowNanos);
     }
+  }
+
+  private Set<NodeId> members() {
+    return copy == null ? Set.of() : copy.list().members();
   }
 
   private void heard(NodeId from, Hello theirs, long nowNanos) {
@@ -218,7 +227,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
       receive(self, toSelf.remove(), nowNanos);
     }
     continueLeave(nowNanos);
-    List<String> missing = findAbsent();
+    List<String> missing = expectsLease(nowNanos) ? List.of() : findAbsent();
     if (!missing.equals(absent)) {
       absent = missing;
       effects.add(new MajorityEffect.Absent(missing));
@@ -247,6 +256,13 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
 
   private Stream<NodeId> unheardMembers() {
     return seeds.members().stream().filter(it -> !it.equals(self) && !peers.hasHeard(it));
+  }
+
+  /** Whether most members are linked, and may only be silent after a restart. */
+  private boolean expectsLease(long nowNanos) {
+    return !status.isHeld()
+        && nowNanos - memberLinkedNanos < STUCK_NANOS
+        && 2 * findAbsent().size() < status.voters().size();
   }
 
   private List<String> findAbsent() {
@@ -283,12 +299,15 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
     if (phase == Phase.STAYING) {
       // Nobody waits for the lease of a node that is alone.
       phase = isAlone() ? Phase.LEASE_ENDED : Phase.HANDING_OVER;
-      handOverUntilNanos = status.isHeld() ? nowNanos + HAND_OVER_MAX.toNanos() : nowNanos;
+      handOverUntilNanos = nowNanos + HAND_OVER_MAX.toNanos();
       greet(peers.takingPart(), nowNanos);
     }
   }
 
   private void continueLeave(long nowNanos) {
+    if (phase == Phase.HANDING_OVER && !status.isHeld()) {
+      handOverUntilNanos = nowNanos; // the list cannot change
+    }
     if (phase == Phase.HANDING_OVER && hasHandedOver(nowNanos)) {
       phase = Phase.ENDING_LEASE;
       toTenure(new TenureInput.Leave(), nowNanos);
@@ -342,6 +361,8 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
     for (TenureEffect effect : ofTenure) {
       switch (effect) {
         case TenureEffect.Send(_, QuorumMessage.Hello _) -> {}
+        case TenureEffect.Send(var to, QuorumMessage.Renew request) ->
+            send(to, new Poll(members(), request));
         case TenureEffect.Send(var to, var sent) -> send(to, new MajorityMessage.OfLease(sent));
         case TenureEffect.Left() -> phase = Phase.LEASE_ENDED;
         case TenureEffect.Publish(var next) -> {

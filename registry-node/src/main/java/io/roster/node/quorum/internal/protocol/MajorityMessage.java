@@ -1,5 +1,6 @@
 package io.roster.node.quorum.internal.protocol;
 
+import java.util.Set;
 import io.roster.core.identity.NodeId;
 import io.roster.node.quorum.internal.protocol.MajorityList.Term;
 import java.util.Map;
@@ -33,5 +34,12 @@ public sealed interface MajorityMessage {
   record Consent(Ask ask, boolean hasForgotten, Map<NodeId, Long> leaseNanos)
       implements MajorityMessage {}
 
+  /**
+   * Asks for a lease. The names in the request are not enough, because a member can be dropped and
+   * added again while it is under way.
+   */
+  record Poll(Set<NodeId> members, QuorumMessage.Renew request) implements MajorityMessage {}
+
+  /** Any other message of the quorum. */
   record OfLease(QuorumMessage message) implements MajorityMessage {}
 }
