@@ -67,6 +67,14 @@ groups:
           summary: "Node {{ $labels.node }} has no quorum"
           description: "It refuses names and locks. roster doctor lists the voters that it misses."
 
+      - alert: RosterNoMajority
+        expr: roster_majority_held == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} has no majority"
+          description: "It refuses locks. roster doctor names the nodes that it misses, and the remedy."
+
       - alert: RosterNoLeader
         expr: max by (job) (roster_quorum_leader) == 0
         for: 1m

@@ -239,6 +239,7 @@ tests:
       - {series: 'roster_quorum_voters{job="roster", node="a"}', values: 3x12}
       - {series: 'roster_quorum_voters_reachable{job="roster", node="a"}', values: 3 2x8 3x2}
       - {series: 'roster_quorum_held{job="roster", node="c"}', values: 1 0x8 1x2}
+      - {series: 'roster_majority_held{job="roster", node="d"}', values: 1 0x8 1x2}
       - {series: 'roster_quorum_voters{job="roster", node="c"}', values: 3x12}
       - {series: 'roster_quorum_voters_reachable{job="roster", node="c"}', values: 3 1x8 3x2}
     promql_expr_test:
@@ -246,6 +247,7 @@ tests:
         eval_time: 8m
         exp_samples:
           - {labels: '{alertname="RosterNoQuorum", node="c"}', value: 1}
+          - {labels: '{alertname="RosterNoMajority", node="d"}', value: 1}
           - {labels: '{alertname="RosterQuorumAtRisk"}', value: 1}
       - expr: ALERTS
         eval_time: 11m

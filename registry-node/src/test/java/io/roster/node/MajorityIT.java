@@ -3,14 +3,20 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.NodeId;
+import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.quorum.internal.Majority;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,9 +48,47 @@ class MajorityIT {
     var again = start(options("a"));
 
     until(() -> majority(again).absent().equals(List.of("b")));
+    assertThat(run(again, 0, "members"))
+        .contains("majority list: b", "No majority: a refuses locks", "roster declare-gone b");
+    assertThat(run(again, 1, "doctor")).contains("roster declare-gone b");
+    assertThat(run(again, 1, "declare-gone a b")).contains("got: a, which");
+    assertThat(run(again, 1, "declare-gone c")).contains("(b), got: c");
     assertThat(majority(again).isHeld()).isFalse();
-    majority(again).declareGone(List.of("b"));
-    until(() -> majority(again).isHeld());
+
+    assertThat(run(again, 0, "declare-gone b --json")).contains("\"held\":true", "[\"a\"]");
+  }
+
+  @Test
+  void a_first_node_without_seeds_or_memory_rejoins_the_list_after_a_crash() throws Exception {
+    var a = start(NodeOptions.loopback("a"));
+    HostPort seed = HostPort.of(a.gossipAddress());
+    var b = start(NodeOptions.loopback("b", seed));
+    var c = start(NodeOptions.loopback("c", seed));
+    until(() -> majority(b).list().size() == 3);
+    a.crash();
+    until(() -> majority(c).list().size() == 1);
+
+    var again = start(NodeOptions.loopback("a").withPorts(seed.port(), 0, 0));
+
+    var held = new CompletableFuture<Set<NodeId>>();
+    Runnable check =
+        () -> {
+          var status = majority(again).status();
+          if (status.isHeld()) {
+            held.complete(status.otherHolders());
+          }
+        };
+    var _ = majority(again).onChange(check);
+    check.run();
+    assertThat(held.get()).contains(b.id(), c.id());
+  }
+
+  private static String run(RosterNode node, int exitCode, String command) {
+    var text = new StringWriter();
+    var out = new PrintWriter(text, true);
+    String line = command + " --admin=" + HostPort.of(node.adminAddress());
+    assertThat(Main.run(out, out, line.split(" "))).as("%s", text).isEqualTo(exitCode);
+    return text.toString();
   }
 
   private static void until(Callable<Boolean> condition) {

@@ -28,6 +28,7 @@ import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.quorum.internal.Majority;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -86,6 +87,7 @@ public final class Admin implements AutoCloseable {
     var adapted = new StoreRoutes(routes, parts.fleet().admin());
     StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)), parts::log);
     routes.get("/quorum", _ -> parts.quorum());
+    new MajorityRoutes(Majority.of(parts.system()), parts.membership()).install(routes);
     new ProcessRoutes(view).install(routes);
     NodeProbe.install(routes, parts, view, scans);
     metrics.install(routes, view);

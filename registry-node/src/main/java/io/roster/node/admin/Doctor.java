@@ -12,6 +12,8 @@ import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.log.internal.LogHealth;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.quorum.internal.Majority;
+import io.roster.node.quorum.internal.MajorityHealth;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -182,6 +184,16 @@ public final class Doctor {
       checks.add(new Check("spare voters", true, detail));
     }
     return checks;
+  }
+
+  /** Empty with voters. A node that only waits for its lease gets a warning. */
+  static Optional<Check> examineMajority(Majority majority) {
+    var health = MajorityHealth.of(majority);
+    boolean isWaiting = !health.held() && health.absent().isEmpty();
+    String detail =
+        health.held() ? health.describeList() : (isWaiting ? WARNING : "") + health.refusal();
+    return Optional.of(new Check("majority", health.held() || isWaiting, detail))
+        .filter(_ -> majority.hasList());
   }
 
   /** A voter that still votes, with a slow disk or without any, is only a warning. */

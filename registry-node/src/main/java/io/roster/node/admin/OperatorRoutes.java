@@ -33,6 +33,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.quorum.internal.Majority;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -86,6 +87,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
         Doctor.examineNodes(
             snapshot.members().members(), gone(request), parts.sickNodes().diagnosis()));
     checks.addAll(Doctor.examineQuorum(parts.quorum()));
+    Doctor.examineMajority(Majority.of(parts.system())).ifPresent(checks::add);
     parts.logStatus().map(Doctor::examineLog).ifPresent(checks::addAll);
     checks.add(new VersionUpgrade(parts).examine());
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));

@@ -27,7 +27,8 @@ final class CommandTopics {
           new Topic("Manage workers", "workers moves dead-letters kill drain undrain"),
           new Topic("Run a node", "node certs token store"),
           new Topic("Check the cluster", "page members doctor nodes ps"),
-          new Topic("Maintain the cluster", "export import unfreeze keys finish-upgrade"),
+          new Topic(
+              "Maintain the cluster", "export import unfreeze keys finish-upgrade declare-gone"),
           new Topic("Test Roster", "demo drill sim bench"));
 
   private CommandTopics() {}

@@ -238,7 +238,10 @@ public final class GossipSetup implements AutoCloseable {
             part.after(++attempts < 40 ? SEARCH_PAUSE : SEARCH_PAUSE.multipliedBy(8), this);
             var found =
                 new SeedCount(seeds.find(), seeds.unresolved(), remembered)
-                    .count(gossip.self().gossipAddress(), gossip::members, it -> incarnations.knowing(gossip.self().id(), it, VOTER_TIMEOUT));
+                    .count(
+                        gossip.self().gossipAddress(),
+                        gossip::members,
+                        it -> incarnations.knowing(gossip.self().id(), it, VOTER_TIMEOUT));
             majority.found(isAllowed.getAsBoolean() ? found : found.notEnough());
           }
         };

@@ -3,13 +3,13 @@ package io.roster.node.internal;
 import static java.util.stream.Collectors.toSet;
 
 import io.roster.net.membership.Member;
-import java.util.function.Supplier;
 import io.roster.node.config.HostPort;
 import io.roster.node.quorum.internal.protocol.MajorityInput;
 import io.roster.node.quorum.internal.protocol.MajorityList;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -28,7 +28,10 @@ record SeedCount(
    * @param ask returns the addresses at which a node answers that knows this one. A seed may have
    *     another address than the one that it advertises
    */
-  MajorityInput.Seeds count(InetSocketAddress own, Supplier<List<Member>> members, UnaryOperator<List<InetSocketAddress>> ask) {
+  MajorityInput.Seeds count(
+      InetSocketAddress own,
+      Supplier<List<Member>> members,
+      UnaryOperator<List<InetSocketAddress>> ask) {
     List<InetSocketAddress> counted = inFamilyOf(own);
     int total = counted.size() + unresolved.size();
     var silent = new ArrayList<>(counted);
@@ -44,7 +47,8 @@ record SeedCount(
     } else if (up.size() == 1) {
       absent = texts(remembered).limit(MajorityList.SIZE_MAX).toList();
     }
-    return new MajorityInput.Seeds(absent.isEmpty(), absent, up.stream().map(Member::id).collect(toSet()));
+    return new MajorityInput.Seeds(
+        absent.isEmpty(), absent, up.stream().map(Member::id).collect(toSet()));
   }
 
   private static List<Member> up(Supplier<List<Member>> members) {

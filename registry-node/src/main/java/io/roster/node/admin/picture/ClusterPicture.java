@@ -24,6 +24,7 @@ import io.roster.node.internal.metrics.WorkerSample;
 import io.roster.node.internal.metrics.WorkerState;
 import io.roster.node.log.internal.LogHealth;
 import io.roster.node.names.NameEvent;
+import io.roster.node.quorum.internal.Majority;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Duration;
 import java.util.Collection;
@@ -325,7 +326,10 @@ public final class ClusterPicture {
             parts.logStatus(),
             budgets.byNode(now),
             Stream.concat(zombies.all(now).stream(), children.all(now).stream()).toList(),
-            parts.sickNodes().diagnosis().lines());
+            parts.sickNodes().diagnosis().lines(),
+            Optional.of(Majority.of(parts.system()))
+                .filter(it -> it.hasList() && !it.isHeld() && !it.isStarting())
+                .map(Majority::refusal));
     var verdict = Findings.verdict(from, nodes, counts, health);
     var store =
         new Store(health.orElse(null), states, counts.runningOn(), counts.idle(), sample.stride());

@@ -43,6 +43,7 @@ final class Findings {
    *
    * @param notReady its failed checks, or an empty text
    * @param faultyCode the warnings about zombies and children that stay down
+   * @param noMajority why a node without voters has no majority, unless it is only starting
    */
   record Viewpoint(
       String self,
@@ -51,7 +52,8 @@ final class Findings {
       Optional<LogStatus> log,
       Map<String, BudgetStatus> budgets,
       List<String> faultyCode,
-      List<String> sickNodes) {}
+      List<String> sickNodes,
+      Optional<String> noMajority) {}
 
   private record Finding(String level, String text) {}
 
@@ -77,6 +79,9 @@ final class Findings {
     store.ifPresent(it -> findings.addStoreFailures(self, it));
     findings.addFailures();
     findings.addStateFailures();
+    // The reason is too long for a headline, so a short finding precedes it.
+    findings.add(from.noMajority().isPresent(), "bad", "No majority: " + self + " refuses locks");
+    from.noMajority().ifPresent(text -> findings.add(true, "bad", text));
     from.log().ifPresent(it -> findings.addLog(it, quorum.held()));
     from.sickNodes().forEach(text -> findings.add(true, "warn", text));
     store.ifPresent(findings::addOutsiders);

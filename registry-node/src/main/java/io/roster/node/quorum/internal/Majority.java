@@ -104,7 +104,7 @@ public final class Majority {
     return part.isPresent();
   }
 
-  /** The members of the list without a link. Before the first list, the seeds that it waits for. */
+  /** The members or seeds that this node misses. See {@code MajorityEffect.Absent}. */
   public List<String> absent() {
     return part.map(MajorityPart::absent).orElse(List.of());
   }

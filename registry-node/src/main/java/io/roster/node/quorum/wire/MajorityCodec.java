@@ -1,11 +1,8 @@
 package io.roster.node.quorum.wire;
 
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
-import java.util.Arrays;
-import io.roster.node.quorum.internal.protocol.QuorumMessage;
-import java.util.SortedSet;
-import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.NodeId;
@@ -14,6 +11,7 @@ import io.roster.net.wire.WireException;
 import io.roster.node.quorum.internal.protocol.MajorityList;
 import io.roster.node.quorum.internal.protocol.MajorityMemory;
 import io.roster.node.quorum.internal.protocol.MajorityMessage;
+import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.proto.majority.Ask;
 import io.roster.proto.majority.Hello;
@@ -22,10 +20,12 @@ import io.roster.proto.majority.MajorityFrame;
 import io.roster.proto.majority.MemberList;
 import io.roster.proto.majority.Memory;
 import io.roster.proto.majority.Term;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /** Encodes and decodes the messages and the file of the majority list. */
 public final class MajorityCodec {
@@ -58,13 +58,14 @@ public final class MajorityCodec {
   }
 
   public static byte[] encode(MajorityMemory memory) {
-    byte[] body = Memory.newBuilder()
-        .setList(toProto(memory.list()))
-        .setPromised(toProto(memory.promised()))
-        .setSinceIncarnation(memory.sinceIncarnation())
-        .setIsAlone(memory.isAlone())
-        .build()
-        .toByteArray();
+    byte[] body =
+        Memory.newBuilder()
+            .setList(toProto(memory.list()))
+            .setPromised(toProto(memory.promised()))
+            .setSinceIncarnation(memory.sinceIncarnation())
+            .setIsAlone(memory.isAlone())
+            .build()
+            .toByteArray();
     return Bytes.concat(checksum(body), body);
   }
 

@@ -208,7 +208,14 @@ class FindingsTest {
             false);
     var from =
         new Findings.Viewpoint(
-            "a", "", QuorumHealth.OFF, Optional.of(log), Map.of(), List.of(), List.of());
+            "a",
+            "",
+            QuorumHealth.OFF,
+            Optional.of(log),
+            Map.of(),
+            List.of(),
+            List.of(),
+            Optional.empty());
 
     var verdict = Findings.verdict(from, List.of(up("a")), RUNNING, Optional.empty());
 
@@ -224,7 +231,9 @@ class FindingsTest {
     var names = voters.stream().map(NodeName::new).toList();
     var change = new VoterChange(names, names, Optional.of(VoterChange.dissentOf(List.of("c"))));
     var log = Optional.of(LogStatuses.changing(change));
-    var from = new Findings.Viewpoint("a", "", quorum, log, Map.of(), List.of(), List.of());
+    var from =
+        new Findings.Viewpoint(
+            "a", "", quorum, log, Map.of(), List.of(), List.of(), Optional.empty());
 
     var verdict = Findings.verdict(from, List.of(up("a")), RUNNING, Optional.empty());
 
@@ -245,7 +254,8 @@ class FindingsTest {
             Optional.empty(),
             Map.of(),
             List.of(),
-            List.of("b is sick"));
+            List.of("b is sick"),
+            Optional.empty());
     var none =
         new Findings.Workers(
             Map.of(), 0, 0, 0, 0, 0, StoredStates.NONE, false, DeadLetterCount.NONE);
@@ -262,7 +272,7 @@ class FindingsTest {
 
   private static Findings.Viewpoint from(String notReady, QuorumHealth quorum) {
     return new Findings.Viewpoint(
-        "a", notReady, quorum, Optional.empty(), Map.of(), List.of(), List.of());
+        "a", notReady, quorum, Optional.empty(), Map.of(), List.of(), List.of(), Optional.empty());
   }
 
   private static String text(ArgumentsAccessor row, int column) {

@@ -1,8 +1,8 @@
 package io.roster.testkit.quorum;
 
+import static com.google.common.base.Verify.verify;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
-import static com.google.common.base.Verify.verify;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultiset;
@@ -168,7 +168,7 @@ final class ListSim {
   private static MajorityMessage overTheWire(NodeId to, MajorityMessage message) {
     try {
       return (message instanceof MajorityMessage.Poll || message instanceof MajorityMessage.OfLease)
- && to.incarnation() % 4 != 0
+              && to.incarnation() % 4 != 0
           ? message // faster
           : MajorityCodec.decode(to, MajorityCodec.encode(to, message)).orElseThrow();
     } catch (WireException e) {

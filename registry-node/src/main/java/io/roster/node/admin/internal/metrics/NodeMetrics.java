@@ -33,6 +33,7 @@ import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.log.internal.LogHealth;
 import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.quorum.internal.Majority;
 import io.roster.node.quorum.internal.QuorumHealth;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Instant;
@@ -142,6 +143,13 @@ public final class NodeMetrics implements AutoCloseable {
     installNameBudget(NameBudget.of(parts.system()));
     if (parts.quorum().enabled()) {
       installQuorum(parts::quorum);
+    }
+    var majority = Majority.of(parts.system());
+    if (majority.hasList()) {
+      gauge(
+          "roster.majority.held",
+          "1 if the node has the majority",
+          () -> majority.isHeld() ? 1 : 0);
     }
     installVoters(parts);
     if (parts.hasDatabase()) {

@@ -54,6 +54,7 @@ public record DefaultCluster(
           "unfreeze",
           "keys",
           "finish-upgrade",
+          "declare-gone",
           "accept-loss",
           "discard",
           "discard-all");

@@ -16,7 +16,9 @@ import io.roster.node.cli.internal.console.ListOptions;
 import io.roster.node.cli.internal.workers.ExportCommand;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.names.internal.history.ClaimHolder;
+import io.roster.node.quorum.internal.MajorityHealth;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +89,7 @@ public final class AdminCommands {
       description = {
         "Shows the processes of one node, including its own parts, and then any zombies with their stacks.",
         "The supervisor 'roster' runs the parts roster.gossip, roster.links, roster.names,",
-        "roster.health, roster.lookups, roster.groups, roster.workers, roster.clients and roster.admin."
+        "roster.health, roster.majority, roster.lookups, roster.groups, roster.workers, roster.clients and roster.admin."
       })
   static int ps(@Mixin AdminConsole admin, @Mixin ListOptions options) {
     int code =
@@ -257,6 +259,25 @@ public final class AdminCommands {
           String gone) {
     return admin.post(
         "/finish-upgrade?gone=" + AdminClient.segment(gone), "", AdminCommands::describeUpgrade);
+  }
+
+  @Command(
+      name = "declare-gone",
+      description = {
+        "Lets a cluster without voters go on after it has lost its majority.",
+        "Run it once, on one side, and name all nodes that 'roster members' reports as missing.",
+        "Warning: if one of them still runs, a lock can have two holders and confirmed writes can be lost.",
+        "Exits with 1 if the node does not see one of them as dead."
+      })
+  static int declareGone(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NODE", arity = "1..*", description = "A node that has stopped.")
+          List<String> nodes) {
+    return admin.post(
+        "/declare-gone?nodes=" + segment(String.join(",", nodes)),
+        "",
+        reply ->
+            "the node has the majority; " + Json.read(reply, MajorityHealth.class).describeList());
   }
 
   private static String describeUpgrade(JsonObject reply) {

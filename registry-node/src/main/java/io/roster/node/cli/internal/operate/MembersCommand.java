@@ -14,6 +14,7 @@ import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.ListOptions;
 import io.roster.node.cli.internal.console.Watch;
 import io.roster.node.log.internal.LogHealth;
+import io.roster.node.quorum.internal.MajorityHealth;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Option;
     name = "members",
     description = {
       "Shows the members according to one node's gossip, links and Hazelcast, and the verdict on the cluster.",
+      "Without voters, also shows the majority list.",
       "With a quorum, also shows the voters' leader, and how many entries each voter lags behind.",
       "Exits with 1 if a Hazelcast member is not a Roster node, or has been unknown to gossip for ten seconds."
     })
@@ -71,7 +73,9 @@ public final class MembersCommand implements RosterCommand {
     hasIntruder = members.members().stream().anyMatch(members::isIntruder);
     var listed = options.selectIn(json, "members", client, "/members");
     var verdict = client.value("/verdict", Verdict.class);
+    var majority = client.find("/majority", MajorityHealth.class);
     if (admin.isJson()) {
+      majority.ifPresent(it -> json.add("majority", JsonParser.parseString(Json.line(it))));
       listed.hint("members").ifPresent(admin::hint);
       json.add("members", listed.rows());
       json.add("verdict", JsonParser.parseString(Json.line(verdict)));
@@ -79,6 +83,7 @@ public final class MembersCommand implements RosterCommand {
     }
     return text(members, listed.rows())
         + (json.has("log") ? voters(Json.read(json.get("log"), LogHealth.class)) : "")
+        + majority.map(it -> it.describeList() + System.lineSeparator()).orElse("")
         + verdict.line()
         + System.lineSeparator()
         + listed.hint("members").map(line -> line + System.lineSeparator()).orElse("");

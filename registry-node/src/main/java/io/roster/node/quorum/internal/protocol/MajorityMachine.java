@@ -1,6 +1,5 @@
 package io.roster.node.quorum.internal.protocol;
 
-import io.roster.node.quorum.internal.protocol.MajorityMessage.Poll;
 import static io.roster.node.quorum.internal.protocol.MajorityList.OLDEST_FIRST;
 
 import io.roster.core.identity.NodeId;
@@ -10,6 +9,7 @@ import io.roster.node.quorum.internal.protocol.MajorityMessage.Ask;
 import io.roster.node.quorum.internal.protocol.MajorityMessage.Consent;
 import io.roster.node.quorum.internal.protocol.MajorityMessage.Hello;
 import io.roster.node.quorum.internal.protocol.MajorityMessage.Known;
+import io.roster.node.quorum.internal.protocol.MajorityMessage.Poll;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

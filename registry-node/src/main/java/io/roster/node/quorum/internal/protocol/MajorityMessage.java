@@ -1,10 +1,10 @@
 package io.roster.node.quorum.internal.protocol;
 
-import java.util.Set;
 import io.roster.core.identity.NodeId;
 import io.roster.node.quorum.internal.protocol.MajorityList.Term;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A message about the majority list. Any of them may be lost. */
 public sealed interface MajorityMessage {
