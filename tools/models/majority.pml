@@ -25,7 +25,7 @@ byte changes;
 mtype = { NOT_YET, WITH_DISK, EMPTY }
 mtype restart = NOT_YET;
 byte silent;
-byte unsure;      /* these nodes pass the silence on with their list */
+byte unsure;      /* these nodes pass the silence on with their list. No switch: three nodes do not need that. */
 #define forgetful (restart == EMPTY && has(outdated, 0) && !WITHOUT_FORGOTTEN)
 #define isEnough(set, list, forgot) ((set) == (list) || 2 * size((set) & (list) & ~(forgot)) > size(list))
 
@@ -80,7 +80,7 @@ inline adopt(v, from) {
   promised[v] = (promised[from] > promised[v] -> promised[from] : promised[v]);
   put(outdated, v, has(outdated, from));
   put(listing, v, has(listing, v) | (has(listing, from) && !WITHOUT_INHERITANCE));
-  put(unsure, v, has(unsure, from) && !WITHOUT_PASSING_SILENCE);
+  put(unsure, v, has(unsure, from));
   review(v)
 }
 

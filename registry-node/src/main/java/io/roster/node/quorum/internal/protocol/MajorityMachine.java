@@ -46,6 +46,10 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
   private MajorityInput.Seeds seeds = new MajorityInput.Seeds(false, List.of(), Set.of());
   private TenureStatus status = TenureStatus.alone(false);
   private List<String> absent = List.of();
+
+  /** The peers were last told that this node {@link #mayFound}. */
+  private boolean hasOffered;
+
   private Phase phase = Phase.STAYING;
   private long handOverUntilNanos = NEVER;
   private long helloNanos;
@@ -88,11 +92,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
           return takeEffects(); // frequent, and the next tick is soon enough
         }
       }
-      case MajorityInput.Seeds found -> {
-        boolean isNews = copy == null && found.isEnough() != seeds.isEnough();
-        seeds = found;
-        greet(isNews ? peers.takingPart() : List.of(), nowNanos);
-      }
+      case MajorityInput.Seeds found -> seeds = found;
       case MajorityInput.DeclareGone() -> {
         if (!status.isHeld()) {
           found(true, nowNanos);
@@ -223,6 +223,10 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
     if (needsFirstList(nowNanos)) {
       found(false, nowNanos);
     }
+    if (hasOffered != mayFound()) {
+      hasOffered = !hasOffered;
+      greet(copy == null ? peers.takingPart() : List.of(), nowNanos);
+    }
     for (keep(nowNanos); !toSelf.isEmpty(); keep(nowNanos)) {
       receive(self, toSelf.remove(), nowNanos);
     }
@@ -322,7 +326,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
   private boolean hasHandedOver(long nowNanos) {
     if (copy == null
         || nowNanos >= handOverUntilNanos
-        || peers.thatSaid(it -> !it.isLeaving()).isEmpty()) {
+        || peers.thatSaid(Hello::isLeaving).size() == peers.takingPart().size()) {
       return true;
     }
     MajorityList list = copy.list();
@@ -332,12 +336,17 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
             >= Grants.majorityOf(list.names());
   }
 
+  /** A seed counts only when it has said that it has no list. */
+  private boolean mayFound() {
+    return copy == null && seeds.isEnough() && unheardMembers().findAny().isEmpty();
+  }
+
   private Hello hello(long nowNanos) {
     return new Hello(
         Optional.ofNullable(copy).map(it -> it.known(nowNanos)),
         status.isHeld(),
         isLeaving(),
-        copy == null && seeds.isEnough());
+        mayFound());
   }
 
   private void greet(Collection<NodeId> nodes, long nowNanos) {
