@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.Databases;
@@ -69,15 +70,18 @@ interface TestStore {
 
   /** The store that these options name. */
   static TestStore of(NodeOptions options) {
+    if (!options.hasStore()) {
+      return of("");
+    }
     return options.storeUrl().isEmpty() && options.storeDataSource().isEmpty()
-        ? of("")
+        ? Optional::empty
         : new Sql(options, Optional.empty());
   }
 
   /** See {@link RosterCluster#store}. */
   static TestStore of(String chosen) {
     String store = chosen.isEmpty() ? System.getProperty("roster.test.store", "") : chosen;
-    if (store.isEmpty()) {
+    if (store.isEmpty() || store.equals(StoreUrl.MEMORY)) {
       return Optional::empty;
     }
     if (store.equals(RosterCluster.SQLITE)) {

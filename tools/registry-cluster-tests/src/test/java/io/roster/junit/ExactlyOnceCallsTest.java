@@ -73,7 +73,9 @@ class ExactlyOnceCallsTest {
   /** Without voters, a node that is cut off sends its clients to the working side instead. */
   @Test
   void a_client_repeats_a_call_that_its_node_refuses_for_lack_of_the_quorum() {
-    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true), type)) {
+    // With a database, one of the three sides would go on.
+    var options = TestCluster.optionsOf(3, true).stream().map(it -> it.withStore("memory"));
+    try (var cluster = TestCluster.start(options.toList(), type)) {
       RosterClient client = cluster.client("c");
       words.write(client.worker(type, "1"), "one");
       cluster.split("a");

@@ -63,7 +63,7 @@ final class Program implements NodeModule {
   Program(Script script, History history) {
     this.script = script;
     this.history = history;
-    jobs = new ScriptedJobs(history, systems.values());
+    jobs = new ScriptedJobs(history);
     script.roles().forEach(role -> types.computeIfAbsent(role.kind(), this::define));
   }
 

@@ -2,6 +2,7 @@ package io.roster.junit.generated;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.CurrentSystem;
 import io.roster.core.process.ProcessSystem;
 import io.roster.junit.generated.History.JobEnded;
 import io.roster.junit.generated.History.JobGivenUp;
@@ -12,7 +13,6 @@ import io.roster.worker.JobContext;
 import io.roster.worker.JobType;
 import io.roster.worker.ModuleContext;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -41,10 +41,8 @@ final class ScriptedJobs {
   private final JobType<Tell, Tell> newer = define("newer").withKeepOnDelete();
 
   private final History history;
-  private final Collection<ProcessSystem> systems;
 
-  ScriptedJobs(History history, Collection<ProcessSystem> systems) {
-    this.systems = systems;
+  ScriptedJobs(History history) {
     this.history = history;
   }
 
@@ -70,8 +68,7 @@ final class ScriptedJobs {
   }
 
   private Tell run(JobContext job, Tell tell) {
-    ProcessSystem system =
-        systems.stream().filter(it -> it.current().isPresent()).findAny().orElseThrow();
+    ProcessSystem system = CurrentSystem.get();
     Way way = history.sent(tell.id()).way();
     NodeId node = system.node();
     JobRan ran =
