@@ -55,7 +55,8 @@ final class ScriptedJobs {
   void install(ModuleContext context) {
     JobType<OldInput, Tell> older =
         JobType.of(
-            "newer", OldInput.class, Tell.class, (_, it) -> misread(it), (it, _) -> misread(it));
+                "newer", OldInput.class, Tell.class, (_, it) -> misread(it), (it, _) -> misread(it))
+            .withKeepOnDelete();
     context.job(plain).job(owned).job(isDeployed ? newer : older);
   }
 
