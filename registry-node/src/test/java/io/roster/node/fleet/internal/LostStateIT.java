@@ -109,12 +109,14 @@ final class LostStateIT {
     ProcessName name = tallies.startAll(a, 1).getFirst();
     Node home = home(name);
     assertThat(add(a, name, 7)).isEqualTo(new CallResult.Replied<>(1));
+    // A node can restore the declaration once a survey has shown it.
+    for (Node node : cluster.nodes()) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> node.fleet.admin().memoryStatus().orElseThrow().bytes() > 0);
+    }
 
     cluster.lose(home, ShardId.declared(name));
-    // Real copies go with their nodes, so the next write follows a survey.
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> home.fleet.admin().memoryStatus().orElseThrow().lostPercent() > 0);
     assertThat(add(a, name, 8)).isEqualTo(new CallResult.Replied<>(2));
     cluster.kill(home);
 

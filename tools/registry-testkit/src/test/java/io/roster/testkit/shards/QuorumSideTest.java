@@ -11,8 +11,10 @@ import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** When the nodes of a memory store with three voters run workers. */
+/** When the nodes of a memory store with three nodes run workers. */
 class QuorumSideTest {
 
   private static final ProcessName JOB = ShardsSim.WORKERS.getFirst();
@@ -37,6 +39,43 @@ class QuorumSideTest {
 
     world.simulation.runFor(TenureTiming.EXPIRY);
     assertThat(others).anyMatch(this::runsJob);
+  }
+
+  /** The simulated gossip notices a crash within 0.7 s. */
+  @ParameterizedTest(name = "exclusive: {0}")
+  @CsvSource({"false, 0, 1000", "true, 4250, 4900"})
+  void without_voters_only_exclusive_workers_wait_for_the_lease_of_a_crashed_node(
+      boolean isExclusive, long millisMin, long millisMax) {
+    var listed =
+        new ShardsSim(new Simulation(1), new ShardsSim.Plan(3, true, true, false, isExclusive));
+    var _ = listed.kill(listed.nodes().stream().filter(this::runsJob).findAny().orElseThrow());
+    Duration start = listed.simulation.now();
+
+    var _ =
+        listed.simulation.runUntil(
+            "running the job",
+            Duration.ofSeconds(20),
+            () -> listed.nodes().stream().anyMatch(this::runsJob));
+
+    assertThat(listed.simulation.now().minus(start).toMillis()).isBetween(millisMin, millisMax);
+  }
+
+  @Test
+  void a_restarted_voter_does_not_vouch_for_the_states_while_another_is_away() {
+    var exclusive = new ShardsSim(new Simulation(1), new ShardsSim.Plan(3, true, true, true, true));
+    List<SimShardNode> nodes = exclusive.nodes();
+    Runnable heal = exclusive.split(List.of(nodes.getLast()));
+    exclusive.awaitCalm(nodes.subList(0, 2));
+    Runnable restart = exclusive.kill(nodes.get(1));
+    exclusive.simulation.runFor(TenureTiming.EXPIRY);
+
+    restart.run();
+    exclusive.simulation.runFor(TenureTiming.EXPIRY);
+
+    // The new node joins either side. Each lacks the proof.
+    assertThat(exclusive.nodes().getLast().scope().cutOff().orElseThrow()).contains("may lack");
+    heal.run();
+    exclusive.awaitCalm();
   }
 
   @Test

@@ -1,12 +1,14 @@
 package io.roster.testkit.shards;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.side.Voters;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A model of one node's lease. The nodes that the cluster has started with vote. A majority list
@@ -32,6 +34,11 @@ final class SimVoters implements Voters {
     node.world.simulation.after(TenureTiming.RENEW, () -> node.execute(this::renew));
   }
 
+  private int size() {
+    int nodes = node.world.plan.nodes();
+    return areConfigured() ? nodes : (nodes - 1) / 2 * 2 + 1;
+  }
+
   private boolean isYoungerThan(Duration age) {
     return node.world.simulation.now().minus(renewed).compareTo(age) < 0;
   }
@@ -53,10 +60,16 @@ final class SimVoters implements Voters {
 
   @Override
   public boolean isMajority(Set<NodeId> nodes) {
-    int voters =
-        areConfigured() ? node.world.plan.nodes() : (node.world.plan.nodes() - 1) / 2 * 2 + 1;
+    int voters = size();
     return 2 * nodes.stream().filter(it -> it.name().value().charAt(0) < 'a' + voters).count()
         > voters;
+  }
+
+  @Override
+  public Set<NodeName> list() {
+    return IntStream.range(0, size())
+        .mapToObj(i -> new NodeName(Character.toString('a' + i)))
+        .collect(Collectors.toSet());
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.side.MajoritySide;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.memory.wire.MemoryCommand;
@@ -137,26 +138,20 @@ public final class Eras {
     return census.call(Census.toAll(command));
   }
 
-  /**
-   * Nodes that fail together look like nodes that continue behind a split and fail later. One node
-   * that continues alone has the only copy, so its failure raises no doubt: otherwise no state of a
-   * cluster of two would outlast the failure of that node.
-   */
+  /** No other side has worked while this node has kept the majority. */
   private Optional<String> doubt(View now, Set<NodeId> former) {
     Era last = current;
     Set<NodeId> missing =
         former.stream()
             .filter(it -> !now.members.contains(it) && !left.contains(it))
             .collect(toSet());
-    if ((last != null && last.spell == now.spell)
-        || missing.size() < 2
-        || !now.side.mayHaveContinued(missing, former.size())) {
+    Set<NodeName> rivals = now.side.rivals(missing, former.size(), now.members);
+    if ((last != null && last.spell == now.spell) || rivals.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         "the memory store may lack the last writes of the nodes %s: if they have stopped, run 'roster workers accept-loss' to continue with the states that are left"
-            .formatted(
-                missing.stream().map(it -> it.name().value()).sorted().collect(joining(", "))));
+            .formatted(rivals.stream().map(NodeName::value).collect(joining(", "))));
   }
 
   // The commands of workers

@@ -2,12 +2,15 @@ package io.roster.node.fleet.internal.side;
 
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.net.wire.FailurePhrases;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -93,10 +96,26 @@ public final class MajoritySide {
     return !voters.areConfigured() && !before.isEmpty() && members.containsAll(before);
   }
 
-  /** Whether these of the store's former members may have had the majority by themselves. */
-  public boolean mayHaveContinued(Set<NodeId> missing, int members) {
+  /**
+   * The nodes that may have had the majority without the {@code present} ones. Empty if there are
+   * none.
+   *
+   * <p>Nodes that fail together look like nodes that continue behind a split and fail later. One
+   * node that continues alone has the only copy, so its failure does not count: otherwise no state
+   * of a cluster of two would outlast the failure of that node.
+   *
+   * @param missing those of the store's {@code former} members that have failed or are cut off
+   */
+  public SortedSet<NodeName> rivals(Set<NodeId> missing, int former, Set<NodeId> present) {
+    Set<NodeName> list = voters.list();
+    var rivals = new TreeSet<>(list);
+    present.forEach(it -> rivals.remove(it.name()));
+    missing.forEach(it -> rivals.add(it.name()));
     // The list may have changed since, but never keeps a minority working for long.
-    return voters.isMajority(missing) || (!voters.areConfigured() && 2 * missing.size() > members);
+    boolean areEnough =
+        2 * Sets.intersection(rivals, list).size() > list.size()
+            || (!voters.areConfigured() && 2 * missing.size() > former);
+    return !missing.isEmpty() && rivals.size() > 1 && areEnough ? rivals : new TreeSet<>();
   }
 
   /** Whether all these nodes begin eras. Release 7 does not. */

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.side;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,6 +19,8 @@ public interface Voters {
 
   /** Why this node has no lease. Empty if it has one, or is about to get its first. */
   Optional<String> refusal();
+
+  Set<NodeName> list();
 
   /** Whether these nodes include more than half of the voters. */
   boolean isMajority(Set<NodeId> nodes);

@@ -179,6 +179,11 @@ class SickPaceTest {
     }
 
     @Override
+    public Set<NodeName> list() {
+      return Set.of();
+    }
+
+    @Override
     public Set<NodeId> otherHolders() {
       return Set.of();
     }

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.cluster;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.side.Voters;
 import io.roster.node.quorum.internal.Majority;
 import java.util.Optional;
@@ -26,6 +27,11 @@ public record TenureVoters(Majority majority, boolean areConfigured) implements 
   @Override
   public boolean isMajority(Set<NodeId> nodes) {
     return majority.list().isEmpty() ? !nodes.isEmpty() && isHeld() : majority.isMajority(nodes);
+  }
+
+  @Override
+  public Set<NodeName> list() {
+    return majority.list();
   }
 
   @Override
