@@ -167,6 +167,24 @@ class ExclusiveWorkersTest {
     }
   }
 
+  /** The list has three of the four nodes, so two of them can be its majority. */
+  @Test
+  void half_of_the_nodes_do_not_serve_what_the_other_half_may_have_changed() {
+    try (var cluster = start(false, "a", "b", "c", "d")) {
+      RosterNode c = cluster.node("c");
+      fill(c, "before");
+      cluster.split("c", "d");
+      fill(cluster.node("a"), "lost");
+      cluster.kill("b");
+      cluster.kill("a");
+
+      cluster.declareGone("a", "b");
+      cluster.advance(Duration.ofSeconds(10));
+
+      assertRefuses(c, "may lack the last writes of the nodes a, b");
+    }
+  }
+
   @Test
   void the_states_outlast_either_of_two_nodes() {
     try (var cluster = start(false, "a", "b")) {

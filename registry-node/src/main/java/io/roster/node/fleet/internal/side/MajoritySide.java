@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.wire.FailurePhrases;
+import io.roster.node.quorum.internal.protocol.MajorityList;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +33,9 @@ public final class MajoritySide {
    */
   private static final long GAP_NANOS = TenureTiming.HOLD.toNanos();
 
-  /** A node that keeps its lease outside the majority's store has stopped its workers by then. */
+  /**
+   * A node that has a lease, but neither a link nor this store, has stopped its workers by then.
+   */
   private static final long OUTSIDE_NANOS = 2 * TenureTiming.EXPIRY.toNanos();
 
   /** What the store has found out about its states during one {@link #spell}. */
@@ -111,10 +114,11 @@ public final class MajoritySide {
     var rivals = new TreeSet<>(list);
     present.forEach(it -> rivals.remove(it.name()));
     missing.forEach(it -> rivals.add(it.name()));
-    // The list may have changed since, but never keeps a minority working for long.
+    // The list may have changed since. It had the largest odd size that these members allow.
+    int listed = Math.min(MajorityList.SIZE_MAX, former - 1 + former % 2);
     boolean areEnough =
         2 * Sets.intersection(rivals, list).size() > list.size()
-            || (!voters.areConfigured() && 2 * missing.size() > former);
+            || (!voters.areConfigured() && 2 * missing.size() > listed);
     return !missing.isEmpty() && rivals.size() > 1 && areEnough ? rivals : new TreeSet<>();
   }
 
@@ -160,7 +164,13 @@ public final class MajoritySide {
   /** Whether any shard may still run elsewhere. After a merge, a header can miss its last owner. */
   boolean awaitsOutsiders() {
     long now = host.nowNanos();
-    return outsiders.values().stream().anyMatch(since -> now - since < OUTSIDE_NANOS);
+    return outsiders.entrySet().stream()
+        .anyMatch(it -> now - it.getValue() < OUTSIDE_NANOS || reportsWorkers(it.getKey()));
+  }
+
+  /** Such a node reports their end too, however long the stores take to merge. */
+  private boolean reportsWorkers(NodeId node) {
+    return host.peers().contains(node) && says(node, SideMessage.Shares::mayRunWorkers, false);
   }
 
   private boolean says(NodeId peer, Predicate<SideMessage.Shares> what, boolean ifSilent) {
