@@ -475,7 +475,9 @@ final class LeaseRouter {
     /** Rule FINAL_END: the holder learns of an end after a round, so no adopter can miss it. */
     private void tellEnded() {
       String reason = records.ended(key).map(End::reason).orElse(EndReasons.ORPHANED);
-      records.end(key, records.ended(key).map(End::cause).orElse(EndCause.EXPIRED), reason, true);
+      // Rule NAMES_ONLY: in the heal, a final end would free a lock that the majority has granted.
+      boolean isFinal = !peers.mayMissLocks() || records.ended(key).filter(End::isFinal).isPresent();
+      records.end(key, records.ended(key).map(End::cause).orElse(EndCause.EXPIRED), reason, isFinal);
       rounds.confirm(
           outcome -> {
             if (outcome == LeaseRounds.Outcome.FAILED) {
