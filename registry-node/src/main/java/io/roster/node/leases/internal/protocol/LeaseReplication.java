@@ -211,9 +211,12 @@ final class LeaseReplication {
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
-      if (!hasNames && mine.get().lacks(theirs)) {
+      if (!hasNames) {
+        // First, because a deposed host retracts grants, and may lack them afterwards.
         raise(mine.get(), theirs.promised, from);
-        return false;
+        if (mine.get().lacks(theirs)) {
+          return false;
+        }
       }
       merge(from, mine.get(), theirs, copy.isHosted());
     } else if (end.isPresent() && !(copy.isHosted() && undoes(theirs, end.get()))) {
