@@ -51,10 +51,21 @@ public record UserSecret(List<Path> folders, String user) {
   /** Reads the secret, and writes nothing. */
   public Optional<String> find() {
     return folders.stream()
+        .filter(folder -> folder.equals(folders.getFirst()) || !isOfAnotherUser(folder))
         .map(folder -> folder.resolve(FILE))
         .filter(file -> Files.exists(file, LinkOption.NOFOLLOW_LINKS))
         .findFirst()
         .map(this::read);
+  }
+
+  /** Anyone can create a folder in {@code /tmp}, and that must not block this user's programs. */
+  private boolean isOfAnotherUser(Path folder) {
+    try {
+      UserPrincipal owner = Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS);
+      return PrivateFiles.isPosix(folder) && !account(folder).orElse(owner).equals(owner);
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private Path create() {

@@ -76,6 +76,13 @@ class UserSecretTest {
   }
 
   @Test
+  void a_fallback_folder_of_another_user_is_ignored() {
+    var _ = in(home).get();
+
+    assertThat(new UserSecret(List.of(home.resolve("own"), home), "daemon").find()).isEmpty();
+  }
+
+  @Test
   void a_user_without_an_account_gets_a_secret() {
     assertThat(new UserSecret(List.of(home), "?").get()).isEqualTo(in(home).get());
   }
