@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.process.ProcessSystem;
-import io.roster.node.names.internal.LockMajority;
+import io.roster.node.names.internal.conflict.LockMajority;
 import io.roster.node.quorum.internal.Majority;
 import io.roster.node.quorum.internal.Tenure;
 import java.util.Optional;

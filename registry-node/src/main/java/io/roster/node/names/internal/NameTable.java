@@ -9,6 +9,7 @@ import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
+import io.roster.node.names.internal.conflict.LockMajority;
 import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.table.DeltaPace;

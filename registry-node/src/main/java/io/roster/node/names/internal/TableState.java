@@ -6,6 +6,7 @@ import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.conflict.LockMajority;
 import io.roster.node.names.internal.table.ClaimIndex;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;

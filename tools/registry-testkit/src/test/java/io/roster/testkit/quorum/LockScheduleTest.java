@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.LockMajority.Standing;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.conflict.LockMajority.Standing;
 import io.roster.testkit.raft.LoggedFailures;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.SeedRange;

@@ -3,7 +3,7 @@ package io.roster.testkit.quorum;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Host;
-import io.roster.node.names.internal.LockMajority;
+import io.roster.node.names.internal.conflict.LockMajority;
 import io.roster.node.quorum.internal.protocol.MajorityEffect;
 import io.roster.node.quorum.internal.protocol.MajorityInput;
 import io.roster.node.quorum.internal.protocol.MajorityMachine;

@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseMessage;
-import io.roster.node.names.internal.LockMajority;
+import io.roster.node.names.internal.conflict.LockMajority;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.names.internal.LockMajority;
+import io.roster.node.names.internal.conflict.LockMajority;
 import io.roster.node.names.internal.turns.LineTable;
 import java.util.Map;
 import java.util.Optional;

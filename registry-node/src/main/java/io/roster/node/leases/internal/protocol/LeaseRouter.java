@@ -22,7 +22,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
-import io.roster.node.names.internal.LockMajority;
+import io.roster.node.names.internal.conflict.LockMajority;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.roster.node.names.internal;
+package io.roster.node.names.internal.table;
 
 import io.roster.core.identity.ProcessName;
 

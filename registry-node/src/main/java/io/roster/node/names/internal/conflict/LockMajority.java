@@ -1,4 +1,4 @@
-package io.roster.node.names.internal;
+package io.roster.node.names.internal.conflict;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
