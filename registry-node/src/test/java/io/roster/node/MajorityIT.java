@@ -10,6 +10,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.quorum.internal.Majority;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +82,40 @@ class MajorityIT {
     var _ = majority(again).onChange(check);
     check.run();
     assertThat(held.get()).contains(b.id(), c.id());
+  }
+
+  @Test
+  void a_member_hands_its_place_over_while_its_stop_waits_for_a_lock() throws Exception {
+    var a = start(options("a").withStopTimeout(Duration.ofMinutes(5)));
+    var b = start(options("b").withSeeds(List.of(HostPort.of(a.gossipAddress()))));
+    until(() -> majority(b).isHeld());
+    CompletableFuture<?> left;
+
+    try (var lock = a.locks().lock("report", Duration.ofMinutes(1)).orElseThrow()) {
+      left = CompletableFuture.supplyAsync(a::leave);
+
+      until(() -> majority(b).list().equals(Set.of(b.id().name())));
+      assertThat(lock.isHeld()).isTrue();
+      assertThat(left).isNotDone();
+    }
+    var _ = left.get();
+  }
+
+  @Test
+  void a_single_node_that_remembers_a_peer_but_no_list_needs_a_declaration() throws Exception {
+    var a = start(options("a"));
+    var b = start(options("b").withSeeds(List.of(HostPort.of(a.gossipAddress()))));
+    String address = HostPort.of(b.gossipAddress()).toString();
+    until(() -> majority(b).isHeld());
+    var _ = b.leave();
+    var _ = a.leave();
+    Files.delete(directory.resolve("a/majority-a.bin")); // as after an upgrade
+
+    var again = start(options("a"));
+
+    until(() -> majority(again).absent().equals(List.of(address)));
+    assertThat(run(again, 0, "members")).contains("roster declare-gone " + address);
+    assertThat(run(again, 0, "declare-gone " + address + " --json")).contains("\"held\":true");
   }
 
   private static String run(RosterNode node, int exitCode, String command) {

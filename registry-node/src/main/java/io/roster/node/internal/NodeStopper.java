@@ -29,6 +29,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
 
   /** Moves the workers to other nodes, then leaves the cluster. */
   public void drainAndLeave() {
+    Majority.of(parts.system()).beginStop();
     run(
         callers -> {
           var spent = Stopwatch.createStarted();
@@ -48,6 +49,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
 
   /** Leaves the cluster without moving workers. */
   public void leave() {
+    Majority.of(parts.system()).beginStop();
     run(callers -> stop(callers, Duration.ZERO, this::announceLeave));
   }
 

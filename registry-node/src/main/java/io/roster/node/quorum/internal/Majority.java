@@ -163,6 +163,11 @@ public final class Majority {
     part.get().send(new MajorityInput.DeclareGone());
   }
 
+  /** Hands the node's place on the list over, so that a stop that is cut short blocks nobody. */
+  public void beginStop() {
+    part.ifPresent(it -> it.send(new MajorityInput.BeginStop()));
+  }
+
   /**
    * Takes the node off the list, and gives up its lease for good. Completes when the others are
    * told.

@@ -77,6 +77,7 @@ public final class MajorityCodec {
     var proto =
         Hello.newBuilder()
             .setIsHeld(hello.isHeld())
+            .setIsStopping(hello.isStopping())
             .setIsLeaving(hello.isLeaving())
             .setMayFound(hello.mayFound());
     hello
@@ -179,7 +180,7 @@ public final class MajorityCodec {
                   Math.clamp(hello.getSilenceNanos(), 0, LEASE_NANOS_MAX)));
     }
     return new MajorityMessage.Hello(
-        known, hello.getIsHeld(), hello.getIsLeaving(), hello.getMayFound());
+        known, hello.getIsHeld(), hello.getIsStopping(), hello.getIsLeaving(), hello.getMayFound());
   }
 
   private static MajorityMessage.Ask fromProto(Ask ask) throws WireException {

@@ -94,6 +94,43 @@ class MajorityListTest {
   }
 
   @Test
+  void a_stop_that_is_cut_short_blocks_nobody() {
+    var cluster = ListSim.started(simulation, "a", "b");
+
+    cluster.node("a").send(new MajorityInput.BeginStop());
+    assertStays(cluster, "a", "b");
+    cluster.crash("a");
+
+    assertStays(cluster, "b");
+    assertThat(cluster.node("a").losses + cluster.node("b").losses).isZero();
+  }
+
+  @Test
+  void the_slowest_of_nodes_that_stop_together_keeps_its_lease() {
+    var cluster = ListSim.started(simulation, "a", "b", "c");
+    cluster.up().forEach(it -> it.send(new MajorityInput.BeginStop()));
+    simulation.runFor(ofSeconds(1));
+
+    cluster.node("a").send(new MajorityInput.Leave());
+    cluster.leave("b");
+
+    assertStays(cluster, "c");
+    assertThat(cluster.node("c").losses).isZero();
+  }
+
+  @Test
+  void a_new_node_does_not_inherit_the_list_of_members_that_have_all_left() {
+    var cluster = ListSim.started(simulation, "a", "b", "c");
+    cluster.up().forEach(it -> it.send(new MajorityInput.Leave()));
+    untilHolders(cluster);
+    cluster.seeds = List.of("x");
+
+    cluster.start("x");
+
+    assertStays(cluster, "x");
+  }
+
+  @Test
   void a_member_that_has_forgotten_makes_no_majority_of_an_outdated_list() {
     var cluster = ListSim.started(simulation, "a", "b", "c");
     Runnable heal = cluster.split("c");
@@ -179,6 +216,22 @@ class MajorityListTest {
 
     cluster.awaitCalm();
     assertThat(cluster.node("c").losses).isOne();
+  }
+
+  @Test
+  void a_member_that_was_declared_gone_stays_without_a_majority_only_without_its_file() {
+    var cluster = ListSim.started(simulation, "a", "b");
+    cluster.mayHaveTwoLists = true;
+    cluster.crash("a");
+    untilHolders(cluster);
+    cluster.node("b").send(new MajorityInput.DeclareGone());
+    var _ = cluster.split("a");
+
+    cluster.start("a");
+    assertStays(cluster, "a", "b");
+
+    cluster.startEmpty("a");
+    assertStays(cluster, "b");
   }
 
   @Test

@@ -33,6 +33,8 @@ class MajorityScheduleTest {
     PAUSE,
     JOIN,
     LEAVE,
+    /** A stop that begins, and ends with a kill. */
+    CUT_STOP,
     CRASH,
     RESTART,
     RESTART_EMPTY,
@@ -100,6 +102,10 @@ class MajorityScheduleTest {
       }
       case LEAVE -> {
         node.send(new MajorityInput.Leave());
+        yield restart;
+      }
+      case CUT_STOP -> {
+        node.send(new MajorityInput.BeginStop());
         yield restart;
       }
       case CRASH -> {

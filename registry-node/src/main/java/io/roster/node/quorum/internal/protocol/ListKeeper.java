@@ -35,7 +35,8 @@ final class ListKeeper {
   }
 
   /** Empty unless this node is the keeper, and wants other members. */
-  Optional<ListPlan> plan(MajorityList list, TenureStatus status, boolean isLeaving) {
+  Optional<ListPlan> plan(
+      MajorityList list, TenureStatus status, boolean isStopping, boolean isLeaving) {
     if (!status.isHeld() || !list.has(self.name())) {
       return Optional.empty();
     }
@@ -54,7 +55,12 @@ final class ListKeeper {
     if (!isLeaving) {
       candidates.add(self);
     }
-    return Optional.of(ListPlan.of(list, candidates)).filter(it -> !it.isDone());
+    // Nodes that stop may be killed at any time, but need a list if no other node stays.
+    var staying = new HashSet<>(candidates);
+    staying.removeIf(
+        it -> it.equals(self) ? isStopping : peers.said(it, MajorityMessage.Hello::isStopping));
+    return Optional.of(ListPlan.of(list, staying.isEmpty() ? candidates : staying))
+        .filter(it -> !it.isDone());
   }
 
   private boolean isReplaced(NodeId node) {

@@ -37,6 +37,11 @@ final class ListPeers {
     hellos.replace(peer, Optional.of(hello));
   }
 
+  /** The peer counts as one that has said nothing yet. */
+  void ignore(NodeId peer) {
+    hellos.replace(peer, Optional.empty());
+  }
+
   boolean isEmpty() {
     return linked.isEmpty();
   }

@@ -32,6 +32,9 @@ public sealed interface MajorityInput {
   /** An operator says that the absent nodes have stopped for good. */
   record DeclareGone() implements MajorityInput {}
 
+  /** Takes this node off the list if another one stays. It keeps its lease. */
+  record BeginStop() implements MajorityInput {}
+
   /** Takes this node off the list, and then gives up its lease for good. */
   record Leave() implements MajorityInput {}
 }

@@ -50,6 +50,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
   /** The peers were last told that this node {@link #mayFound}. */
   private boolean hasOffered;
 
+  private boolean isStopping;
   private Phase phase = Phase.STAYING;
   private long handOverUntilNanos = NEVER;
   private long helloNanos;
@@ -97,6 +98,10 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
         if (!status.isHeld()) {
           found(true, nowNanos);
         }
+      }
+      case MajorityInput.BeginStop() -> {
+        isStopping = true;
+        greet(peers.takingPart(), nowNanos);
       }
       case MajorityInput.Leave() -> beginLeave(nowNanos);
     }
@@ -166,6 +171,11 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
   }
 
   private void heard(NodeId from, Hello theirs, long nowNanos) {
+    if (copy == null && theirs.known().isPresent() && theirs.isLeaving() && !theirs.isHeld()) {
+      // All members may be leaving, and their list would then block this node for good.
+      peers.ignore(from);
+      return;
+    }
     boolean beginsLeave = theirs.isLeaving() && !peers.said(from, Hello::isLeaving);
     peers.heard(from, theirs);
     Hello own = hello(nowNanos);
@@ -283,7 +293,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
   private void keep(long nowNanos) {
     ListCopy own = copy;
     Optional<ListPlan> plan =
-        own == null ? Optional.empty() : keeper.plan(own.list(), status, isLeaving());
+        own == null ? Optional.empty() : keeper.plan(own.list(), status, isStopping, isLeaving());
     if (own == null || plan.isEmpty()) {
       keeper.close();
       return;
@@ -345,6 +355,7 @@ public final class MajorityMachine implements Machine<MajorityInput, MajorityEff
     return new Hello(
         Optional.ofNullable(copy).map(it -> it.known(nowNanos)),
         status.isHeld(),
+        isStopping,
         isLeaving(),
         mayFound());
   }

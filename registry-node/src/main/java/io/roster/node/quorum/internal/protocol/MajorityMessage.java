@@ -11,9 +11,16 @@ public sealed interface MajorityMessage {
   /**
    * The sender's state, and the first message on a link.
    *
+   * @param isStopping see {@link MajorityInput.BeginStop}
+   * @param isLeaving see {@link MajorityInput.Leave}
    * @param mayFound the sender has no list, and reaches most of its seeds
    */
-  record Hello(Optional<Known> known, boolean isHeld, boolean isLeaving, boolean mayFound)
+  record Hello(
+      Optional<Known> known,
+      boolean isHeld,
+      boolean isStopping,
+      boolean isLeaving,
+      boolean mayFound)
       implements MajorityMessage {}
 
   /**
