@@ -48,7 +48,7 @@ public record NodeChoices(boolean hasVoters, String store, String spared) {
             store,
             spared.isEmpty()
                 ? ""
-                : ", because %s may be a real cluster's database. Pass --store to use one"
+                : ", because %s may be a real cluster's database. Pass a test database with --store"
                     .formatted(spared));
   }
 }

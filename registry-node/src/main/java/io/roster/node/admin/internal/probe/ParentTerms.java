@@ -82,10 +82,28 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
     if (isSpared || (isOpen && !own.hasStore())) {
       fitted = fitted.withStore(StoreUrl.MEMORY);
     }
+    if (isSpared || StoreUrl.MEMORY.equals(options.get(STORE))) {
+      fitted = fitted.withStoreShards(0);
+    }
     boolean hasVoters = !fitted.quorumVoters().isEmpty();
     new NodeChoices(hasVoters, isSpared ? StoreUrl.MEMORY : store, isSpared ? store : "")
         .writeBeside(Path.of(URI.create(log)));
     return fitted;
+  }
+
+  /** The options with which a node opens its database. They differ only under such a parent. */
+  public static NodeOptions forDatabase(NodeOptions node) {
+    return inherited().map(it -> it.separate(node)).orElse(node);
+  }
+
+  /**
+   * The application's database may hold a real cluster, so a local one has another name there. Its
+   * first port separates it from other local clusters, and finds its rows again in the next run.
+   */
+  NodeOptions separate(NodeOptions node) {
+    return options.getOrDefault(STORE, "").isEmpty()
+        ? node.withCluster("local-" + node.seeds().getFirst().port())
+        : node;
   }
 
   /** Empty if the database does not reply. */

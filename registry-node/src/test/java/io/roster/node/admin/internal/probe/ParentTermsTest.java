@@ -63,6 +63,34 @@ class ParentTermsTest {
     assertThat(choices()).contains("store: memory, because jdbc:postgresql://", "--store");
   }
 
+  @Test
+  void memory_in_place_of_a_database_drops_its_shards() throws IOException {
+    var memory = NodeOptions.loopback("a").withStore("memory");
+    var inMemory = ParentTerms.of(memory, folder.resolve("a.log"));
+
+    assertThat(fit("store = \"jdbc:postgresql://db/x\", store-shards = 64").storeShards()).isZero();
+    assertThat(inMemory.fit(memory.withStoreShards(64)).storeShards()).isZero();
+    assertThat(fit("store = \"jdbc:sqlite:/x\", store-shards = 64").storeShards()).isEqualTo(64);
+  }
+
+  @Test
+  void each_local_cluster_has_rows_of_its_own_in_the_database_of_an_application() {
+    assertThat(nameInDatabase("a", 7001)).isEqualTo("local-7001");
+    assertThat(nameInDatabase("b", 7001)).isEqualTo("local-7001");
+    assertThat(nameInDatabase("a", 9001)).isEqualTo("local-9001");
+  }
+
+  @Test
+  void a_test_database_that_the_command_has_given_keeps_the_cluster_name() {
+    assertThat(terms.separate(given).cluster()).isEqualTo("roster");
+  }
+
+  private static String nameInDatabase(String node, int firstPort) {
+    var local = NodeOptions.loopback(node).seeds("127.0.0.1:" + firstPort, "127.0.0.1:9999");
+    var parent = ParentTerms.of(local, Path.of("a.log"));
+    return parent.separate(local.withStore("jdbc:sqlite:/own.db")).cluster();
+  }
+
   private NodeOptions fit(String config) throws IOException {
     var parent =
         ParentTerms.of(
