@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.DiskTask;
+import io.roster.net.internal.PrivateFiles;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The number of states in the memory store, in a node's data directory. A node that finds another
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * write is confirmed only while the file has a positive number.
  */
 public final class StatesFile {
+
+  private static final Logger LOG = Loggers.of(StatesFile.class);
 
   /** The first word of the file. */
   private static final String FORMAT = "1";
@@ -39,6 +44,9 @@ public final class StatesFile {
 
   /** Whether the file has a positive number, and is not about to get zero. */
   private volatile boolean isPositive;
+
+  /** Whether the last save has failed. Each survey then repeats it. */
+  private volatile boolean hasFailed;
 
   /** The store, the number and the bytes in the file. Guarded by this. */
   private List<Long> written = List.of();
@@ -97,6 +105,7 @@ public final class StatesFile {
     var next = new Survey(count, report.bytes(), before);
     latest = next;
     if (last == null
+        || hasFailed
         || !contents(last).equals(contents(next))
         || isPositive != count.states() > 0) {
       var _ = saving.start();
@@ -121,7 +130,17 @@ public final class StatesFile {
     if (!next.equals(written)) {
       String numbers =
           Longs.join(" ", survey.count.born(), survey.count.micros(), states, survey.bytes);
-      WorkersFile.replace(file, (FORMAT + " " + numbers + "\n").getBytes(UTF_8));
+      try {
+        PrivateFiles.replace(file, (FORMAT + " " + numbers + "\n").getBytes(UTF_8));
+      } catch (IOException e) {
+        if (!hasFailed) {
+          LOG.warn("cannot write {}: {}", file, e.toString());
+        }
+        hasFailed = true;
+        written = List.of();
+        return;
+      }
+      hasFailed = false;
       written = next;
     }
     isPositive = states > 0;

@@ -186,7 +186,7 @@ public final class WorkersFile {
   }
 
   /** The arguments of workers may be confidential. */
-  static void replace(Path file, byte[] contents) {
+  private static void replace(Path file, byte[] contents) {
     try {
       PrivateFiles.replace(file, contents);
     } catch (IOException e) {

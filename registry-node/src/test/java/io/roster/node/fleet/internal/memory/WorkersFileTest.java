@@ -104,6 +104,21 @@ class WorkersFileTest {
     assertThat(run(_ -> {}).lostPercent()).isZero();
   }
 
+  @Test
+  void a_count_that_the_disk_has_refused_is_written_again() throws Exception {
+    StoreUser user = StoreUser.on("a", new LocalPartitions());
+    user.write(ID, "x");
+    var file = new StatesFile(directory, new NodeName("a"));
+    Path obstacle = Files.createDirectory(file.path());
+    var _ = file.survey(user.store.census, StoreUser.nextMicros());
+    file.save();
+
+    Files.delete(obstacle);
+    file.save();
+
+    assertThat(file.read()).map(Census.Count::states).contains(1L);
+  }
+
   private static void accept(StoreUser user) {
     assertThatCode(user.store.census::acceptLoss).doesNotThrowAnyException();
   }
