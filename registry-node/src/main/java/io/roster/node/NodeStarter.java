@@ -16,9 +16,9 @@ import io.roster.net.tls.Certificates;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.admin.Admin;
-import io.roster.node.admin.internal.probe.ParentTerms;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.admin.internal.health.NodeReadiness;
+import io.roster.node.admin.internal.probe.ParentTerms;
 import io.roster.node.cluster.internal.MemberLinks;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
@@ -202,7 +202,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     if (file.isPresent()) {
       file.get().check(options); // first, because opening a database creates tables
     }
-    var database = Databases.open(ParentTerms.forDatabase(options)).map(opened -> stops.push("store", opened));
+    var database =
+        Databases.open(ParentTerms.forDatabase(options)).map(opened -> stops.push("store", opened));
     if (file.isPresent() && database.isPresent()) {
       file.get().check(database.get());
     }

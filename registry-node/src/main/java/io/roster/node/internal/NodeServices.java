@@ -98,7 +98,7 @@ public record NodeServices(
     var handover = new Handover(context, tableEngine, setup);
     var names =
         stops.push("names", GlobalNames.start(context, tableEngine, handover, options.names()));
-    handover.onLog(version -> version.raiseIfNew(ports.membership()::members));
+    handover.onLogWithoutMove(version -> version.raiseIfNew(ports.membership()::members));
 
     var toolbox =
         new Toolbox(

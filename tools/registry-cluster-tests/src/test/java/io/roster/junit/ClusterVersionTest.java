@@ -24,8 +24,9 @@ class ClusterVersionTest {
     }
   }
 
+  /** The restarts may have been an upgrade too, and the last node has met no older one. */
   @Test
-  void the_log_has_the_newest_version_after_the_quorum_was_turned_on() {
+  void the_log_keeps_the_rollback_open_after_the_quorum_was_turned_on() {
     try (var cluster = TestCluster.start(3)) {
       for (String name : List.of("a", "b", "c")) {
         cluster.leave(name);
@@ -33,7 +34,7 @@ class ClusterVersionTest {
       }
       cluster.advance(Duration.ofSeconds(10));
 
-      assertNewestVersion(cluster);
+      assertVersion(cluster, RegistryFormat.FIRST_VERSION);
     }
   }
 

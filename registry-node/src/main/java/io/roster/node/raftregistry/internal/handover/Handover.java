@@ -70,6 +70,7 @@ public final class Handover implements NameEngine {
   private TenureEffect.@Nullable Held held;
   private boolean hasEverHeld;
   private boolean hasMetDefaultMode;
+  private boolean hasSeenMove;
   private Consumer<HandoverStage> onStage = _ -> {};
 
   /** A first founding waits while it {@code awaitsLinks}. */
@@ -160,6 +161,7 @@ public final class Handover implements NameEngine {
     }
     if (side != null && stage != ON_LOG) {
       peers.heard(from, progress.stage());
+      hasSeenMove |= !progress.stage().hasNothingToImport() && progress.stage() != ON_LOG;
       review();
     } else if (progress.stage() != ON_LOG) {
       announce(from);
@@ -342,6 +344,7 @@ public final class Handover implements NameEngine {
 
   /** The leases stop first, because they change the name table. */
   private void stopDefaultMode(LogSide log, LeasesSwitch ofLeases) {
+    hasSeenMove = true;
     enter(IMPORTS_OWN);
     Consumer<LeasesSwitch.Remains> stopNames =
         remains -> {
@@ -442,6 +445,14 @@ public final class Handover implements NameEngine {
   /** Calls the listener on the names thread, once the node has moved to the log. Thread-safe. */
   public void onLog(Consumer<LogVersion> listener) {
     onStage(_ -> logVersion().ifPresent(listener));
+  }
+
+  /**
+   * Like {@link #onLog}, but not if the log has replaced a running cluster without voters. That
+   * cluster may have run an older release, which the last node to restart has never met.
+   */
+  public void onLogWithoutMove(Consumer<LogVersion> listener) {
+    onStage(_ -> logVersion().filter(_ -> !hasSeenMove).ifPresent(listener));
   }
 
   /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
