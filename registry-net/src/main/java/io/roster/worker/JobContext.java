@@ -11,7 +11,8 @@ public interface JobContext {
    * handler's jobs. In a tick of a repeating timer, or of a timer that a call has set, the position
    * among all sends and jobs counts. Along a chain of ticks, sends and results, each send is
    * identified by its receiver and position, each timer by its key, each repeating tick also by its
-   * due time, and each result by its job and whether that succeeded.
+   * due time, and each result by its job and whether that succeeded. If a timer that fires once
+   * sets another such timer, the due time of the latter counts too.
    */
   String key();
 

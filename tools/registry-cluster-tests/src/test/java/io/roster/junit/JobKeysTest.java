@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,8 @@ class JobKeysTest {
   /** The key of each input. */
   private final Map<String, String> keys = new ConcurrentHashMap<>();
 
+  private final List<String> keysOfAllRuns = new CopyOnWriteArrayList<>();
+
   private final JobType<String, Message> job =
       JobType.<String, Message>of(
               "work",
@@ -34,8 +37,10 @@ class JobKeysTest {
               Message.class,
               (it, input) -> {
                 keys.put(input, it.key());
+                keysOfAllRuns.add(it.key());
                 return switch (input) {
                   case "succeeds" -> starting("after a result");
+                  case "delays" -> running(worker -> delay(worker, "after a result"));
                   case "fails" -> throw new IllegalStateException("declined");
                   default -> words.add(input);
                 };
@@ -96,6 +101,41 @@ class JobKeysTest {
 
       assertThat(keysOfTheRun(restored)).isEqualTo(first);
       assertThat(first.values()).doesNotHaveDuplicates();
+    }
+  }
+
+  private void delay(WorkerContext worker, String input) {
+    worker.schedule(input, Duration.ofHours(3), starting(input));
+  }
+
+  @Test
+  void a_later_restore_keeps_the_keys_through_the_delays_of_repeating_ticks_and_results()
+      throws Exception {
+    try (var source = TestCluster.start(1, type, job);
+        var restored = TestCluster.start(1, RosterCluster.DATABASE, type, job)) {
+      Message tick =
+          running(
+              it -> {
+                delay(it, "after a tick");
+                it.schedule("time", it.now().plusSeconds(60), starting("at a time"));
+                it.startJob(job, "delays");
+              });
+      words.run(
+          source.worker(type, "run"),
+          it -> it.scheduleEvery("k", it.now().plusSeconds(3_600), Duration.ofDays(300), tick));
+      source.settle();
+      restored.advance(Duration.ofDays(5));
+      FreezeTest.setFrozen(source, true);
+      var _ = FreezeTest.copy(FreezeTest.exporter(source), restored);
+      FreezeTest.setFrozen(source, false);
+
+      ScriptedJob.until(
+          () -> {
+            List.of(source, restored).forEach(it -> it.advance(Duration.ofHours(2)));
+            return keysOfAllRuns.size() >= 8;
+          });
+
+      assertThat(keysOfAllRuns.stream().distinct()).hasSize(4);
     }
   }
 

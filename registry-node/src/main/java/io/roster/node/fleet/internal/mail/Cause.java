@@ -16,8 +16,8 @@ import java.util.UUID;
  * <p>An id depends on the receiver, the timer's key or the job's type, and on how many of the same
  * the handler has made before. It does not depend on a message or an input, which can contain the
  * time or a state that the restore has changed. All ids of a chain begin with the time of its first
- * message, or of its last timer. The derivation is a stored format: a change gives charges a second
- * key.
+ * message, or of its last {@link #atTime}. The derivation is a stored format: a change gives
+ * charges a second key.
  */
 public final class Cause {
 

@@ -28,18 +28,6 @@ public final class DraftTimers {
     schedule(key, firstMillis, periodMillis, Optional.empty(), message);
   }
 
-  /**
-   * Sets a timer that fires once, after a delay. In the handler of another worker's send, it is the
-   * next step of that work. A restore shifts its time, which must not give its jobs new keys.
-   */
-  public void scheduleAfterDelay(String key, long dueMillis, Packed message) {
-    var timer =
-        new StoredTimer(
-            key, 0, dueMillis, 0, message, 0, 0, StoredTimer.NONE_HANDLED, Optional.empty());
-    boolean isNextStep = mailbox.isHandlingStored() && mailbox.step().isForOtherWorker();
-    put(timer(key).orElse(null), identified(timer, !isNextStep));
-  }
-
   /** Sets a timer. One that repeats skips the time that the timer with this key has handled. */
   public void schedule(
       String key, long firstMillis, long periodMillis, Optional<TickRule> rule, Packed message) {
@@ -52,7 +40,7 @@ public final class DraftTimers {
     long due = firstMillis + skipped * periodMillis;
     put(
         known,
-        identified(new StoredTimer(key, 0, due, periodMillis, message, 0, 0, handled, rule), true));
+        identified(new StoredTimer(key, 0, due, periodMillis, message, 0, 0, handled, rule)));
   }
 
   /**
@@ -73,8 +61,7 @@ public final class DraftTimers {
     long due = rule.tickAfter(start);
     put(
         known,
-        identified(
-            new StoredTimer(key, 0, due, 0, message, 0, 0, handled, Optional.of(rule)), true));
+        identified(new StoredTimer(key, 0, due, 0, message, 0, 0, handled, Optional.of(rule))));
   }
 
   /**
@@ -102,16 +89,16 @@ public final class DraftTimers {
    * A timer that a stored message sets continues its chain. The ticks of a repeating one differ by
    * their due times, so only its id is derived.
    *
-   * @param countsTime whether one that fires once has another cause at another time. Otherwise a
-   *     timer that sets the next one would use up the keys of past jobs after a restore
+   * <p>If a timer that fires once sets the next one, the time of that counts, or a restore would
+   * use up the keys of past jobs. Elsewhere it must not, because a restore shifts each delay.
    */
-  private StoredTimer identified(StoredTimer timer, boolean countsTime) {
+  private StoredTimer identified(StoredTimer timer) {
     if (!mailbox.isHandlingStored()) {
       return timer.withId(host.random());
     }
     UUID cause = mailbox.step().cause().nextTimer(timer.key());
     long id = (cause.getMostSignificantBits() << 52) ^ cause.getLeastSignificantBits();
-    UUID once = countsTime ? Cause.atTime(cause, timer.dueMillis()) : cause;
+    UUID once = mailbox.step().isForSingleTimer() ? Cause.atTime(cause, timer.dueMillis()) : cause;
     Packed message = timer.repeats() ? timer.message() : timer.message().withCause(once);
     return timer.withId(id).with(message, timer.rule());
   }

@@ -101,11 +101,14 @@ public final class MailStep {
         });
   }
 
-  /** Whether it handles a reliable send from another worker, and not the message of a job. */
-  boolean isForOtherWorker() {
-    return subject instanceof Post post
-        && !post.sender().equals(host.name())
-        && !post.sender().startsWith("job.");
+  /** Whether it handles a timer that fires once. The ticks of a repeating one carry no cause. */
+  boolean isForSingleTimer() {
+    return switch (subject) {
+      case StoredTimer timer -> !timer.repeats();
+      case DeadLetter letter ->
+          letter.dueTime().isPresent() && letter.message().cause().isPresent();
+      case null, default -> false;
+    };
   }
 
   Cause cause() {

@@ -193,9 +193,7 @@ public record NodeWorkerContext(
         dueOf(key, Duration.ZERO)
             .filter(_ -> handlers.isStarting())
             .orElseGet(() -> now().plus(delay));
-    mailbox("schedule")
-        .timers()
-        .scheduleAfterDelay(checked(key), millisOf(time), pack(ownType, message));
+    schedule(key, time, message);
   }
 
   @Override
