@@ -154,7 +154,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
    * <p>A worker is not passivated while it has a timer, a subscription, a monitor, a link, a group,
    * a lock or a further name, which would end with its process. Calls that still wait for a reply
    * fail at the passivation. A call after the deletion of an id starts a new worker, but a cast
-   * that arrives during the exit is lost. A message that changes nothing stores no new id.
+   * that arrives during the exit is lost. A new id is not stored while its state is empty.
    *
    * @param alias as for {@link #of}
    * @param factory creates the server each time the worker starts on a node
@@ -400,9 +400,9 @@ public final class WorkerType<S, M, A> implements RosterModule {
   }
 
   /**
-   * Never stores a new id whose state is the initial one, unless it has a durable timer or a job.
-   * By default, such an id is stored if it has {@linkplain #withTopics topics}, or if another call
-   * of {@link Worker#initialState} does not return an equal state.
+   * Never stores a new id whose state is the initial one, unless it has a durable timer or a job
+   * that ends with it. By default, such an id is stored if it has {@linkplain #withTopics topics},
+   * or if its {@linkplain Worker#initialState initial state} is not empty.
    *
    * <p>An id that is not stored does not exist, but it counts for {@link #withIdsMax} while it
    * runs.

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -173,10 +174,10 @@ class FindingWorkersTest {
     }
   }
 
-  record Token() implements Worker<UUID, ReadToken> {
+  record Token(Supplier<UUID> source) implements Worker<UUID, ReadToken> {
     @Override
     public UUID initialState() {
-      return UUID.randomUUID();
+      return source.get();
     }
 
     @Override
@@ -189,12 +190,14 @@ class FindingWorkersTest {
   record ReadToken(ReplyTo<UUID> reply) {}
 
   @Test
-  void an_initial_state_that_would_not_come_again_is_stored_before_a_read_shows_it() {
-    var type = WorkerType.perId("token", Token.class, _ -> new Token());
+  void an_initial_state_that_changes_only_later_is_stored_before_a_read_shows_it() {
+    var today = new AtomicReference<>(UUID.randomUUID());
+    var type = WorkerType.perId("token", Token.class, _ -> new Token(today::get));
     try (var cluster = TestCluster.start(1, RosterCluster.DATABASE, type)) {
       UUID first = cluster.worker(type, "1").call(ReadToken::new);
 
       cluster.restartAll();
+      today.set(UUID.randomUUID());
 
       assertThat(cluster.worker(type, "1").<UUID>call(ReadToken::new)).isEqualTo(first);
     }

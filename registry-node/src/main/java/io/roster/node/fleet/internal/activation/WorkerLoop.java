@@ -378,9 +378,6 @@ public final class WorkerLoop<S> implements LoopPort {
     if (activation.isDeclared() || wasPinned || process.isPinned()) {
       return false;
     }
-    if (activation.life() == Life.SERVING && row.keepUnrepeatableState()) {
-      endStep(null);
-    }
     return endIfIdle(false);
   }
 

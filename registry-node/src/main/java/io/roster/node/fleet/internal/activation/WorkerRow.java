@@ -143,25 +143,10 @@ final class WorkerRow<S> {
 
   /** A reply may show the initial state, and a publication finds only stored topics. */
   private boolean mayLeaveOut(StateSnapshot initial, List<String> itsLabels) {
+    String name = activation.name().value();
+    String id = name.substring(name.indexOf('/') + 1);
     return type.traits().storesOnChange()
-        || (Labels.topicsIn(itsLabels).isEmpty() && server.beginsWith(initial));
-  }
-
-  /**
-   * Asks again before a passivation, because an initial state can depend on the clock. Returns
-   * whether it has to be stored after all.
-   */
-  boolean keepUnrepeatableState() {
-    if (blank == null || ports.limits().isFrozen() || mayLeaveOut(blank, labels)) {
-      return false;
-    }
-    stopLeavingOut();
-    return true;
-  }
-
-  private void stopLeavingOut() {
-    blank = null;
-    commit(labels, true);
+        || (Labels.topicsIn(itsLabels).isEmpty() && server.beginsWith(initial, id));
   }
 
   /** Makes the state of the handlers that ran without rollback the last good one. */
@@ -308,8 +293,8 @@ final class WorkerRow<S> {
       return Answer.MISSING;
     }
     if (blank != null) {
-
-      stopLeavingOut();
+      blank = null;
+      commit(labels, true);
       flushSoon();
     }
     fillLabels(state);
