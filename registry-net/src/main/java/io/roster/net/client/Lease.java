@@ -216,7 +216,7 @@ public final class Lease implements AutoCloseable {
     try {
       Duration left = wait.minusNanos(ticker.nowNanos() - startNanos);
       OptionalLong token = ask(name, Comparators.max(left, Duration.ZERO));
-      if (token.isPresent() && !turns.granted(name, caller)) {
+      if (token.isPresent() && !turns.granted(name, caller, token.getAsLong())) {
         await("unlock " + name, release(name, true));
         return OptionalLong.empty();
       }
@@ -246,18 +246,32 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Releases a lock that this lease has, or else ends the waits of this lease for it. Any thread
-   * can do that for the holder, except one whose last {@link #lock} has failed to get this lock. So
-   * a {@code finally} block never releases the lock of another thread.
+   * can do that for the holder, except one that the present holding has refused. Call it once, and
+   * only after a {@link #lock} that has succeeded, or it can release the lock of the next thread.
    */
   public void unlock(String name) {
     if (turns.enterToRelease(name, calls.caller.get())) {
-      try {
-        locks.released(name);
-        await("unlock " + name, release(name, true));
-        turns.released(name);
-      } finally {
-        turns.leave(name);
-      }
+      releaseAndLeave(name);
+    }
+  }
+
+  /**
+   * Releases a lock if this lease holds it with {@code token}, and otherwise does nothing. Any
+   * thread can call it, any number of times.
+   */
+  public void unlock(String name, long token) {
+    if (turns.enterToReleaseToken(name, token)) {
+      releaseAndLeave(name);
+    }
+  }
+
+  private void releaseAndLeave(String name) {
+    try {
+      locks.released(name);
+      await("unlock " + name, release(name, true));
+      turns.released(name);
+    } finally {
+      turns.leave(name);
     }
   }
 

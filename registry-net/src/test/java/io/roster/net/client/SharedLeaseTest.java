@@ -1,6 +1,7 @@
 package io.roster.net.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +11,7 @@ import io.roster.net.wire.RegistryRequest.Release;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,49 @@ class SharedLeaseTest extends ScriptedNodeCase {
 
     assertThat(refused.token.join()).isEmpty();
     assertThat(sent).noneMatch(Release.class::isInstance);
+  }
+
+  @Test
+  void a_refused_thread_leaves_the_lock_to_its_holder_although_it_has_taken_another() {
+    start(
+            () -> {
+              assertThat(lease.lock("x", Duration.ZERO)).isEmpty();
+              OptionalLong other = lease.lock("y", Duration.ZERO);
+              lease.unlock("x");
+              return other;
+            })
+        .token
+        .join();
+
+    assertThat(sent).noneMatch(Release.class::isInstance);
+  }
+
+  @Test
+  void a_thread_that_an_earlier_holding_has_refused_can_unlock_for_the_holder() {
+    try (var pool = Executors.newSingleThreadExecutor()) {
+      assertThat(supplyAsync(() -> lease.lock("x", Duration.ZERO), pool).join()).isEmpty();
+      lease.unlock("x");
+      assertThat(lease.lock("x", Duration.ZERO)).isPresent();
+
+      CompletableFuture.runAsync(() -> lease.unlock("x"), pool).join();
+
+      assertThat(sent.getLast()).isInstanceOf(Release.class);
+    }
+  }
+
+  @Test
+  void a_token_releases_only_its_own_holding_in_any_thread() {
+    Caller next = startWaiting(Duration.ofDays(1));
+    grantWith(8);
+    lease.unlock("x", 7);
+    assertThat(next.token.join()).hasValue(8);
+
+    lease.unlock("x", 7);
+    assertThat(lease.lock("x", Duration.ZERO)).isEmpty();
+
+    lease.unlock("x", 8);
+    assertThat(sent).filteredOn(Release.class::isInstance).hasSize(2);
+    assertThat(lease.lock("x", Duration.ZERO)).isPresent();
   }
 
   @Test

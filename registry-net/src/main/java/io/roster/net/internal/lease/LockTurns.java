@@ -6,9 +6,11 @@ import com.google.common.collect.Comparators;
 import io.roster.core.time.Timers;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,9 +28,6 @@ public final class LockTurns {
   /** Has the locks that are held or have a pending request, so the lease's limits bound it. */
   private final Map<String, Line> lines = new HashMap<>();
 
-  /** The lock that each caller has failed to get in its last attempt. */
-  private final Map<Object, String> failures = new WeakHashMap<>();
-
   private boolean isClosed;
 
   private record Waiter(Object caller, CompletableFuture<Boolean> turn) {}
@@ -37,8 +36,12 @@ public final class LockTurns {
     /** One for each blocked thread. */
     final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
 
+    /** The callers that have asked during this holding, and have not got the lock. */
+    final Set<Object> refused = Collections.newSetFromMap(new WeakHashMap<>());
+
     Object owner;
     boolean isHeld;
+    long token;
 
     /** The turn does not pass before these have ended, or a late release could hit the next. */
     int requests;
@@ -60,11 +63,11 @@ public final class LockTurns {
    * caller gives up by completing the result with false.
    */
   public synchronized CompletableFuture<Boolean> enter(String name, Object caller, Duration wait) {
-    failures.put(caller, name);
     if (isClosed) {
       return completedFuture(false);
     }
     Line line = lines.computeIfAbsent(name, key -> new Line(caller));
+    line.refused.add(caller);
     if (line.owner.equals(caller) && line.requests == 0) {
       line.requests++;
       return completedFuture(true);
@@ -81,12 +84,13 @@ public final class LockTurns {
   }
 
   /** Returns false if a release has crossed the request. The caller must then release again. */
-  public synchronized boolean granted(String name, Object caller) {
+  public synchronized boolean granted(String name, Object caller, long token) {
     Line line = line(name);
     if (line.isReleasing) {
       return false;
     }
-    failures.remove(caller);
+    line.refused.remove(caller);
+    line.token = token;
     line.isHeld = true;
     return true;
   }
@@ -96,9 +100,8 @@ public final class LockTurns {
    * the turn. Otherwise it must call {@link #leave}.
    */
   public synchronized boolean enterToRelease(String name, Object caller) {
-    boolean hasFailed = failures.remove(caller, name);
     Line line = lines.computeIfAbsent(name, key -> new Line(caller));
-    if (hasFailed && !line.owner.equals(caller)) {
+    if (line.refused.remove(caller) && !line.owner.equals(caller)) {
       return false;
     }
     if (!line.isHeld) {
@@ -109,8 +112,25 @@ public final class LockTurns {
     return true;
   }
 
+  /** Returns false unless the lock is held with this token. Otherwise call {@link #leave}. */
+  public synchronized boolean enterToReleaseToken(String name, long token) {
+    Line line = lines.get(name);
+    if (line == null || !line.isHeld || line.token != token) {
+      return false;
+    }
+    line.requests++;
+    line.isReleasing = true;
+    return true;
+  }
+
+  /** A caller that was refused may later complete the work of another holder. */
   public synchronized void released(String name) {
-    line(name).isHeld = false;
+    Line line = line(name);
+    line.isHeld = false;
+    line.refused.clear();
+    line.waiters.stream()
+        .filter(it -> !it.turn.isDone())
+        .forEach(it -> line.refused.add(it.caller));
   }
 
   /** Ends a request, and passes the turn on if the lock is not held. */
