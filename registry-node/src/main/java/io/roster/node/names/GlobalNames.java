@@ -116,7 +116,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * Registers {@code name} for a process of any node, waiting at most {@link
    * NamesOptions#registerTimeout}. On return, lookups on this node and on the process's node see
    * the name. If the process already has the name, this {@linkplain #updateMetadata replaces} the
-   * metadata. While the modules of this node start, it first waits up to 30 s for the node to join.
+   * metadata, unless the map is empty. While the modules of this node start, it first waits up to
+   * 30 s for the node to join.
    *
    * @param metadata readable on every node through {@link #claim}
    * @return {@code Registered}; {@code AlreadyRegistered} with the current owner; {@code NotAlive};
@@ -136,7 +137,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Registers without waiting. Dependent stages may run on the names thread and must not block. */
   public CompletableFuture<Registration> registerAsync(
       ProcessName name, Pid pid, Map<String, String> metadata) {
-    return submitWithMetadata(name, pid, metadata, new Mode.Unique());
+    return metadata.isEmpty()
+        ? submit(name, pid, metadata, new Mode.Unique())
+        : submitWithMetadata(name, pid, metadata, new Mode.Unique());
   }
 
   /**

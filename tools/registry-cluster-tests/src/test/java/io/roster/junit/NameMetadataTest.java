@@ -103,7 +103,7 @@ class NameMetadataTest {
 
     var _ = a.names().registerAsync(ADA, owner, ONLINE);
     a.names().registerAsync(ADA, owner, Map.of()).join();
-    assertThat(claim(a)).returns(Map.of(), Claim::metadata).returns(token, Claim::epoch);
+    assertThat(claim(a)).returns(ONLINE, Claim::metadata).returns(token, Claim::epoch);
   }
 
   private static Claim claim(RosterNode node) {
