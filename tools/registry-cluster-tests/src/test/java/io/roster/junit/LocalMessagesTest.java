@@ -3,9 +3,16 @@ package io.roster.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.server.CallFailure;
+import io.roster.core.server.Next;
+import io.roster.core.server.ReplyTo;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerType;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Messages that reach a worker without crossing a link. */
@@ -43,6 +50,39 @@ class LocalMessagesTest {
       assertThat(List.of(Scripted.failureOf(cast), Scripted.failureOf(call)))
           .hasOnlyElementsOfType(CallFailure.NotEncodable.class);
       assertThat(words.read(worker)).isEmpty();
+    }
+  }
+
+  record Sort(Set<String> words, ReplyTo<Integer> reply) {}
+
+  record Sorter() implements Worker<Integer, Sort> {
+    @Override
+    public Integer initialState() {
+      return 0;
+    }
+
+    @Override
+    public Next<Integer> handle(Sort sort, Integer state) {
+      sort.reply().reply(sort.words().size());
+      return Next.proceed(state);
+    }
+  }
+
+  @Test
+  void a_message_that_would_lose_its_comparator_is_refused_wherever_the_worker_is() {
+    var type = WorkerType.perId("sorter", Sorter.class, _ -> new Sorter());
+    var byLength = new TreeSet<>(Comparator.comparingInt(String::length));
+    var reversed = new TreeSet<String>(Comparator.reverseOrder());
+    List.of(byLength, reversed).forEach(it -> it.addAll(List.of("b", "aa")));
+    try (var cluster = TestCluster.start(2, type)) {
+      for (int id = 0; id < 20; id++) {
+        var worker = cluster.node().worker(type, "" + id);
+
+        var call = worker.<Integer>call(it -> new Sort(byLength, it), Scripted.TIMEOUT);
+
+        assertThat(Scripted.failureOf(call)).isInstanceOf(CallFailure.NotEncodable.class);
+        assertThat(worker.<Integer>call(it -> new Sort(reversed, it))).isEqualTo(2);
+      }
     }
   }
 }

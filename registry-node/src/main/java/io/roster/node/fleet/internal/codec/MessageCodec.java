@@ -151,10 +151,10 @@ public final class MessageCodec {
     }
   }
 
-  /** Refuses a message with a null, which would work only while its worker is on this node. */
-  public Optional<CallFailure> refusalOfNull(Object message) {
+  /** Refuses a null or a comparator that would work only while the worker is on this node. */
+  public Optional<CallFailure> refusalOfLocal(Object message) {
     Object body = message instanceof OnceCall call ? call.body() : message;
-    return body instanceof Encoded || !NullSearch.findsNull(body)
+    return body instanceof Encoded || !NullSearch.findsAny(body)
         ? Optional.empty()
         : refusalOf(body, Integer.MAX_VALUE, CodecException.Kind.NOT_ENCODABLE::equals)
             .map(CallFailure::of); // the user's own codec may allow it

@@ -10,9 +10,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Looks for a null among the first parts of a message, at a fraction of the cost of encoding. */
+/**
+ * Looks for a null or a comparator among the first parts of a message, at a fraction of the cost of
+ * encoding, which may refuse either.
+ */
 final class NullSearch {
   private static final int PARTS_MAX = 10_000;
   private static final int DEPTH_MAX = 64;
@@ -29,7 +35,7 @@ final class NullSearch {
 
   private NullSearch() {}
 
-  static boolean findsNull(Object message) {
+  static boolean findsAny(Object message) {
     try {
       return search(message, PARTS_MAX, 0) == FOUND;
     } catch (IllegalAccessException | RuntimeException _) {
@@ -41,7 +47,7 @@ final class NullSearch {
   private static int search(@Nullable Object part, int budget, int depth)
       throws IllegalAccessException {
     int rest = budget - 1;
-    if (part == null) {
+    if (part == null || hasComparator(part)) {
       return FOUND;
     }
     if (depth == DEPTH_MAX) {
@@ -57,6 +63,15 @@ final class NullSearch {
       }
     }
     return rest;
+  }
+
+  private static boolean hasComparator(Object part) {
+    return switch (part) {
+      case SortedSet<?> set -> set.comparator() != null;
+      case SortedMap<?, ?> map -> map.comparator() != null;
+      case PriorityQueue<?> queue -> queue.comparator() != null;
+      default -> false;
+    };
   }
 
   private static Collection<?> itemsOf(Object part) {

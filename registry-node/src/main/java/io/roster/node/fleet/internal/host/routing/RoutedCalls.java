@@ -37,6 +37,7 @@ public final class RoutedCalls {
 
   private final ProcessSystem system;
   private final Envelopes envelopes;
+  private final WorkerLocator locator;
   private final MessageCodec codec;
   private final CallerMeter meter;
   private final Part part;
@@ -45,9 +46,15 @@ public final class RoutedCalls {
   private volatile @Nullable String closedBecause;
 
   public RoutedCalls(
-      ProcessSystem system, Envelopes envelopes, MessageCodec codec, CallerMeter meter, Part part) {
+      ProcessSystem system,
+      Envelopes envelopes,
+      WorkerLocator locator,
+      MessageCodec codec,
+      CallerMeter meter,
+      Part part) {
     this.system = system;
     this.envelopes = envelopes;
+    this.locator = locator;
     this.codec = codec;
     this.meter = meter;
     this.part = part;
@@ -69,7 +76,7 @@ public final class RoutedCalls {
         return CallResult.failed(new CallFailure.CallingSelf(caller));
       }
       Object message = build.apply(ReplyTo.of(system, request));
-      Optional<CallFailure> invalid = codec.refusalOfNull(message);
+      Optional<CallFailure> invalid = refusalOf(to, message);
       if (invalid.isPresent()) {
         request.cancel();
         return CallResult.failed(invalid.get());
@@ -84,6 +91,11 @@ public final class RoutedCalls {
         return CallResult.of(outcome);
       }
     }
+  }
+
+  /** A message for another node needs no search, because its encoding refuses the same. */
+  private Optional<CallFailure> refusalOf(Envelopes.Address to, Object message) {
+    return locator.isHere(to) ? codec.refusalOfLocal(message) : Optional.empty();
   }
 
   private static boolean hasMissed(Outcome outcome) {
@@ -101,7 +113,7 @@ public final class RoutedCalls {
       throw e;
     }
     var call = new Pending<R>(to, request, message, Comparators.min(timeout, TIMEOUT_MAX));
-    Optional<CallFailure> refusal = codec.refusalOfNull(message).or(() -> add(call));
+    Optional<CallFailure> refusal = refusalOf(to, message).or(() -> add(call));
     if (refusal.isPresent()) {
       request.cancel();
       CallResult<R> refused = CallResult.failed(refusal.get());

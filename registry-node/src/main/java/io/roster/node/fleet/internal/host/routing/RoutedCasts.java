@@ -32,7 +32,7 @@ public record RoutedCasts(
   private static final long POLL_MILLIS = 50;
 
   CallResult<SendResult.Delivered> cast(Envelopes.Address to, Object message, Duration timeout) {
-    Optional<CallFailure> invalid = types.codec().refusalOfNull(message);
+    Optional<CallFailure> invalid = types.codec().refusalOfLocal(message);
     if (invalid.isPresent()) {
       return CallResult.failed(invalid.get());
     }
