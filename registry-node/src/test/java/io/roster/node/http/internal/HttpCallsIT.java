@@ -244,13 +244,13 @@ class HttpCallsIT {
 
   @Test
   void a_key_is_refused_where_it_cannot_work() {
-    serve("till/server");
+    serve("server");
     PortUser keyed = user.with("Idempotency-Key", "k");
     for (String path :
         List.of(
             "workers/plain/n/Pay",
             "workers/till/n/Tip/cast",
-            "names/till%2Fserver/till.Pay",
+            "names/server/till.Pay",
             "nodes/b/names/x/till.Pay")) {
       post(keyed, path, "{\"cents\":1}").isRefusal(400, "key_unsupported");
     }
