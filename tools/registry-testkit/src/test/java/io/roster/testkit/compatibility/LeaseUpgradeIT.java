@@ -47,7 +47,8 @@ class LeaseUpgradeIT {
   }
 
   @Test
-  void the_clients_keep_all_while_an_upgrade_turns_the_quorum_on() throws Exception {
+  void the_clients_keep_all_while_an_upgrade_turns_the_quorum_on_and_is_rolled_back()
+      throws Exception {
     try (var lab = Lab.withServices("quorum-on")) {
       startAll(lab);
       lab.setOption("roster.quorum.voters", NODES);
@@ -59,6 +60,7 @@ class LeaseUpgradeIT {
         check("voter-" + name);
       }
 
+      replaceAll(lab, release);
       check("resign");
     }
   }
