@@ -22,6 +22,9 @@ final class Peers {
   private final TreeSet<NodeId> linked = new TreeSet<>();
   private final SequencedSet<NodeId> gone = new LinkedHashSet<>();
 
+  /** Gone nodes with a link that is newer than their death. Gossip is about to report them. */
+  private final TreeSet<NodeId> returning = new TreeSet<>();
+
   Peers(NodeId self, ProtocolLimits limits) {
     this.self = self;
     goneMax = limits.of(GONE_MAX, 2);
@@ -34,7 +37,7 @@ final class Peers {
     UP,
     /** Failed, left or restarted. */
     GONE,
-    /** Never reported by gossip. */
+    /** Not yet reported by gossip, since its start or its return. */
     UNKNOWN
   }
 
@@ -52,16 +55,19 @@ final class Peers {
                     other ->
                         other.name().equals(node.name())
                             && other.incarnation() > node.incarnation());
-    return replaced || gone.contains(node) ? Status.GONE : Status.UNKNOWN;
+    boolean isAway = gone.contains(node) && !returning.contains(node);
+    return replaced || isAway ? Status.GONE : Status.UNKNOWN;
   }
 
   void up(NodeId node, PeerStream stream) {
     gone.remove(node);
+    returning.remove(node);
     up.putIfAbsent(node, stream);
   }
 
   Optional<PeerStream> down(NodeId node) {
     gone.add(node);
+    returning.remove(node);
     if (gone.size() > goneMax) {
       gone.removeFirst();
     }
@@ -69,11 +75,14 @@ final class Peers {
   }
 
   void linked(NodeId node) {
-    linked.add(node);
+    if (linked.add(node) && gone.contains(node)) {
+      returning.add(node);
+    }
   }
 
   void unlinked(NodeId node) {
     linked.remove(node);
+    returning.remove(node);
   }
 
   Optional<PeerStream> stream(NodeId node) {
