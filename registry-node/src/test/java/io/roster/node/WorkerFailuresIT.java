@@ -96,7 +96,8 @@ final class WorkerFailuresIT {
                         .contains("\"callerMs\":{", "\"stateBytes\":{", "\"silentNodes\":[]"));
       }
       await().atMost(TIMEOUT).until(() -> get(entry, "/picture").contains("\"storeWriteMs\":{"));
-      assertThat(get(entry, "/worker-types/hall")).contains("expected a worker type", "hall");
+      assertThat(AdminRequests.notFound(entry, "/worker-types/hall"))
+          .contains("expected a worker type", "hall");
 
       isBroken.set(true);
       assertThat(post(room, "")).isInstanceOf(CallResult.Failed.class);

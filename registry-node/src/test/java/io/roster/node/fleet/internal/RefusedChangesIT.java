@@ -36,7 +36,7 @@ final class RefusedChangesIT {
   static final class Text implements Worker<String, Grow> {
     @Override
     public String initialState() {
-      return "";
+      return "x"; // an empty state would leave the store empty until a move
     }
 
     @Override
