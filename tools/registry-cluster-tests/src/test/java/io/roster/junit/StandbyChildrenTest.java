@@ -21,7 +21,7 @@ class StandbyChildrenTest {
   private static final int ROOMS = 20;
 
   @ModeTest(onlyWithVoters = GRANTS_IN_A_SPLIT)
-  void only_the_standby_children_return_with_the_quorum(Mode mode) {
+  void permanent_children_return_with_the_quorum_whether_they_stand_by_or_not(Mode mode) {
     try (var cluster = mode.start(3)) {
       RosterNode c = cluster.node("c");
       var rooms = c.system().start(DynamicSupervisor.create());
@@ -40,9 +40,9 @@ class StandbyChildrenTest {
           .until(
               () -> {
                 cluster.advance(Duration.ofSeconds(1));
-                return rooms.counts().active() == ROOMS;
+                return rooms.counts().active() == ROOMS + 1;
               });
-      assertThat(DownChildren.of(c.system()).labels()).containsExactly("plain-room");
+      assertThat(DownChildren.of(c.system()).labels()).isEmpty();
     }
   }
 
