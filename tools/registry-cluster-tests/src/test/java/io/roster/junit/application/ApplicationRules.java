@@ -11,6 +11,7 @@ import io.roster.junit.application.Blueprint.Service;
 import io.roster.junit.application.Blueprint.Tree;
 import io.roster.node.RosterNode;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.quorum.internal.Majority;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,7 +25,7 @@ record ApplicationRules(Blueprint blueprint, Deployment deployment, Journal jour
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Moves the clock until each side runs what it should. */
-  void awaitRecovery() {
+  void awaitRecovery(List<List<NodeId>> listsBefore) {
     Awaitility.await()
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(1))
@@ -32,9 +33,52 @@ record ApplicationRules(Blueprint blueprint, Deployment deployment, Journal jour
         .untilAsserted(
             () -> {
               deployment.cluster.advance(Duration.ofSeconds(1));
+              checkMajority(listsBefore);
               journal.sides().forEach(this::checkSingletons);
               deployment.trees.forEach(ApplicationRules::checkNoChildIsDown);
             });
+  }
+
+  /** The members of the majority list of each side that has a majority. None with voters. */
+  List<List<NodeId>> majorityLists() {
+    List<NodeId> running = deployment.cluster.nodes().stream().map(RosterNode::id).toList();
+    return running.stream()
+        .map(this::majorityOf)
+        .filter(it -> it.hasList() && it.isHeld())
+        .map(Majority::list)
+        .distinct()
+        .map(list -> running.stream().filter(it -> list.contains(it.name())).toList())
+        .toList();
+  }
+
+  /** Without voters, the side with all nodes or most of the list has the majority, and no other. */
+  private void checkMajority(List<List<NodeId>> listsBefore) {
+    if (!blueprint.voters().isEmpty()) {
+      return;
+    }
+    for (List<NodeId> side : journal.sides()) {
+      boolean must =
+          side.size() == blueprint.nodes().size()
+              || listsBefore.stream()
+                  .anyMatch(it -> 2 * it.stream().filter(side::contains).count() > it.size());
+      assertThat(side.stream().map(it -> majorityOf(it).isHeld()))
+          .as("which of %s have the majority, after the lists %s", side, listsBefore)
+          .containsOnly(must || hasMajority(side));
+    }
+    if (!deployment.hasRestartedInSplit) {
+      assertThat(journal.sides().stream().filter(this::hasMajority))
+          .as("the sides with a majority")
+          .hasSizeLessThan(2);
+    }
+  }
+
+  /** With voters, every side that runs a service has it. */
+  private boolean hasMajority(List<NodeId> side) {
+    return !blueprint.voters().isEmpty() || majorityOf(side.getFirst()).isHeld();
+  }
+
+  private Majority majorityOf(NodeId node) {
+    return Majority.of(deployment.cluster.node(node.name().value()).system());
   }
 
   private void checkSingletons(List<NodeId> side) {
@@ -47,21 +91,22 @@ record ApplicationRules(Blueprint blueprint, Deployment deployment, Journal jour
         assertThat(running)
             .as("the processes of %s on %s", service.name(), nodes)
             .hasSize(runs ? 1 : 0);
-        running.forEach(pid -> nodes.forEach(node -> checkClaims(service, pid, node)));
+        List<String> owned = service.owned(hasMajority(side));
+        running.forEach(pid -> nodes.forEach(node -> checkClaims(service, owned, pid, node)));
       }
     }
   }
 
-  private void checkClaims(Service service, Pid pid, String nodeName) {
+  private void checkClaims(Service service, List<String> owned, Pid pid, String nodeName) {
     RosterNode node = deployment.cluster.node(nodeName);
     var owners = new HashMap<String, String>();
     node.names().names().forEach((name, owner) -> owners.put(name.value(), owner.toString()));
     node.locks().list().forEach(it -> owners.put(Claim.LOCK_PREFIX + it.name(), it.owner()));
     owners.keySet().removeIf(it -> !service.wants(it));
-    assertThat(owners.values())
+    assertThat(owners)
         .as("%s knows %s of %s %s", nodeName, owners, service.name(), pid)
-        .hasSize(1 + service.claims().size())
-        .containsOnly(pid.toString());
+        .containsOnlyKeys(owned)
+        .allSatisfy((_, owner) -> assertThat(owner).isEqualTo(pid.toString()));
   }
 
   /** A standby on another node would hide such a child until the next fault. */

@@ -31,6 +31,13 @@ record Blueprint(List<String> nodes, List<String> voters, List<Tree> trees) {
     boolean wants(String claim) {
       return name.equals(claim) || claims.contains(claim);
     }
+
+    /** Its name and its claims. Without the majority, it gets no further than its first lock. */
+    List<String> owned(boolean hasMajority) {
+      return Stream.concat(Stream.of(name), claims.stream())
+          .takeWhile(it -> hasMajority || !it.startsWith(Claim.LOCK_PREFIX))
+          .toList();
+    }
   }
 
   /** {@code target} is the name of a service, a worker or the server of a node. */

@@ -31,6 +31,9 @@ final class Deployment implements AutoCloseable {
   final TestCluster cluster;
   final List<RunningTree> trees = new ArrayList<>();
 
+  /** Such a node has forgotten the majority list, so its side may get a second majority. */
+  boolean hasRestartedInSplit;
+
   private final Blueprint blueprint;
   private final Journal journal;
   private final RandomGenerator random;
@@ -91,6 +94,7 @@ final class Deployment implements AutoCloseable {
         "heal",
         () -> {
           cluster.heal();
+          hasRestartedInSplit = false;
           sides.clear();
           sides.add(new ArrayList<>(ids()));
         });
@@ -125,6 +129,7 @@ final class Deployment implements AutoCloseable {
   }
 
   private void restart(String name) {
+    hasRestartedInSplit |= sides.size() > 1;
     change("restart " + name, () -> sideOf(ids().getFirst()).add(cluster.addNode(name).id()));
     startServer(name);
     blueprint.trees().stream()

@@ -57,11 +57,12 @@ class RandomApplicationsTest {
   /** Without {@code recovers}, the next fault comes before any timer of the application. */
   private static void step(ApplicationRules rules, Runnable change, boolean recovers) {
     var before = rules.journal().living();
+    var lists = rules.majorityLists();
     change.run();
     rules.checkConflictsLeftAnOwner(before);
     rules.checkMonitors();
     if (recovers) {
-      rules.awaitRecovery();
+      rules.awaitRecovery(lists);
       rules.checkWorkers();
       rules.checkMonitors();
     }
