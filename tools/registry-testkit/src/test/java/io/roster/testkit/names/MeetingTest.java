@@ -45,6 +45,7 @@ class MeetingTest {
     cluster.runFor(3_000);
     for (var name : names) {
       cluster.on(name).register(ORDERS, cluster.on(name).spawn());
+      cluster.runFor(1); // nodes that have never met can give equal tokens at the same instant
     }
     cluster.runFor(1_000);
 
