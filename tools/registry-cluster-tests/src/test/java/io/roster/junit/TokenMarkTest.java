@@ -48,14 +48,29 @@ class TokenMarkTest {
     try (var cluster = TestCluster.start(options("a"))) {
       assertThat(saved()).isGreaterThan(token(cluster.node()));
 
-      cluster.advance(Duration.ofMinutes(1));
-      last = token(cluster.node());
+      Files.writeString(file("b"), "slot 8\nhighest " + (ahead + 30_000_000));
+      cluster.addNode(options("b").getFirst());
+      last = token(cluster.node("a"));
 
       assertThat(last).isGreaterThan(ahead + 20_000_000);
       assertThat(last % 100).as("the saved slot").isEqualTo(7);
       await().atMost(TIMEOUT).until(() -> saved() > last + 2_000_000);
     }
     assertThat(saved()).isBetween(last, last + 2_000_000);
+  }
+
+  @ModeTest
+  void time_that_a_test_skips_lifts_no_token_above_those_of_the_next_cluster(Mode mode) {
+    long last;
+    try (var cluster = mode.start(3)) {
+      token(cluster.node("a"));
+      cluster.advance(Duration.ofMinutes(1));
+      last = token(cluster.node("b"));
+    }
+
+    try (var next = mode.start(3)) {
+      assertThat(token(next.node())).isGreaterThan(last);
+    }
   }
 
   @Test

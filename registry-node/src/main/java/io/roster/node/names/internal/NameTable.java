@@ -69,6 +69,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   public NameTable(NodeId self, Resolver resolver, long nowNanos, ProtocolLimits limits) {
     state = new TableState(self, resolver, limits);
     state.nowNanos = nowNanos;
+    state.tokens.follow(() -> state.nowNanos);
     store = new StoreSync(state);
     state.onRaised = store::writeBack;
     sweep = new ClaimSweep(state, store);
@@ -323,7 +324,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private void received(NodeId from, PeerStream stream, NamesMessage message) {
     switch (message) {
       case NamesMessage.Digest digest -> {
-        digest.mark().ifPresent(it -> state.tokens.heard(it, isOlder(from), state.nowNanos));
+        digest.mark().ifPresent(it -> state.tokens.heard(it, isOlder(from)));
         stream.compare(digest);
         if (digest.answer()) {
           state.outbox.send(from, state.digest(false));

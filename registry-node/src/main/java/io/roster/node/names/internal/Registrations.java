@@ -495,6 +495,10 @@ final class Registrations {
   }
 
   private void take(Attempt attempt, Claim candidate) {
+    if (!attempt.keepsToken() && state.tokens.isTooFast(attempt.name)) {
+      pause(attempt, "the clock to catch up with the name's fencing tokens");
+      return;
+    }
     attempt.phase = Phase.TAKING;
     attempt.waitsFor = "the name store";
     // A copy: if this operation fails, the claim to be replaced is still valid.
@@ -511,7 +515,7 @@ final class Registrations {
 
   private Claim withNewToken(Attempt attempt, Claim candidate) {
     long least = Math.max(candidate.epoch(), Claim.epochAt(attempt.request.hybridTime()));
-    return candidate.withEpoch(state.tokens.next(attempt.name, least, state.nowNanos));
+    return candidate.withEpoch(state.tokens.next(attempt.name, least));
   }
 
   private void answered(Attempt attempt, StoreAnswer answer) {

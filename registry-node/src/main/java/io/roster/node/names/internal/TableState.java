@@ -196,7 +196,7 @@ final class TableState {
       return tokens.raised(mine.name(), least);
     }
     return Tokens.hasPassedAnotherGrant(index.table.tokenOf(mine), least)
-        ? tokens.next(mine.name(), least, nowNanos)
+        ? tokens.next(mine.name(), least)
         : least;
   }
 

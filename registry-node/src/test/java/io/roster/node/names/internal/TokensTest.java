@@ -35,6 +35,7 @@ class TokensTest {
     final NameTable table;
     Optional<StoredName> stored = Optional.empty();
     long serial;
+    long nowNanos;
 
     Node(String name, long incarnation) {
       id = new NodeId(new NodeName(name), incarnation);
@@ -57,7 +58,11 @@ class TokensTest {
     }
 
     void handle(NamesInput input) {
-      for (NamesEffect effect : table.handle(input, 0)) {
+      perform(table.handle(input, nowNanos));
+    }
+
+    void perform(List<NamesEffect> effects) {
+      for (NamesEffect effect : effects) {
         if (effect instanceof NamesEffect.Submit(long ticket, StoreOperation operation)) {
           StoreOperation.Applied applied = operation.apply(stored);
           stored = applied.next().or(() -> stored);
@@ -101,7 +106,7 @@ class TokensTest {
   void a_node_beyond_the_hundredth_shares_a_slot_and_still_grants() {
     var late = new Node("late", 2);
     for (int slot = 0; slot < Tokens.SLOTS; slot++) {
-      late.tokens().heard(new Tokens.Mark(slot, 0), true, 0);
+      late.tokens().heard(new Tokens.Mark(slot, 0), true);
     }
 
     assertThat(late.register(new Mode.Unique()) % Tokens.SLOTS).isEqualTo(late.tokens().slot());
@@ -159,6 +164,33 @@ class TokensTest {
     b.hear(a);
 
     assertThat(b.register(new Mode.Unique())).isGreaterThan(first);
+  }
+
+  @Test
+  void a_floor_that_is_ahead_advances_at_half_the_speed_of_the_clock() {
+    var a = new Node("a", 1);
+    a.stored = freedAt(AHEAD);
+    long first = a.register(new Mode.Unique());
+    var b = new Node("b", 2);
+    b.hear(a);
+
+    b.nowNanos = 2_000_000_000L;
+
+    assertThat(b.register(new Mode.Unique()) - first).isBetween(1_000_000L, 1_000_100L);
+  }
+
+  @Test
+  void a_grant_waits_before_the_tokens_of_its_name_outrun_the_clock() {
+    var a = new Node("a", 1);
+    for (int i = 0; i < 3_000; i++) {
+      a.register(new Mode.Replace());
+    }
+    assertThat(a.claim().epoch() - MILLIS * 1_000).isBetween(240_000L, 251_000L);
+
+    a.nowNanos = 100_000_000L;
+    a.perform(a.table.tick(a.nowNanos));
+
+    assertThat(a.claim().owner()).isEqualTo(new Pid(a.id, 3_000));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.roster.node.names.internal.engine;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.SharedWrites;
@@ -34,6 +35,8 @@ public final class NamesContext {
     part = Part.start(system, "names");
     writes = new SharedWrites(transport, part);
     table = new NameTable(transport.self(), resolver, part.nowNanos());
+    // Tokens come from the real time of day, while a test cluster makes the part's clock skip.
+    table.table().tokens.follow(Ticker.SYSTEM);
     replica = new Replica(table.table(), WorkerNames.of(system), SignalGateway.of(system).exits());
     table.followExits(claim -> replica.hasExited(claim.name().value(), claim.owner()));
   }

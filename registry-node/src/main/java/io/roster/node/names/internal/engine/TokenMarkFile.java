@@ -60,7 +60,7 @@ public final class TokenMarkFile implements AutoCloseable {
       Path directory, NodeName node, Tokens tokens, Scheduler thread, InstantSource clock) {
     var opened =
         new TokenMarkFile(directory.resolve("tokens-" + node + ".txt"), tokens, thread, clock);
-    opened.read().ifPresent(saved -> tokens.resume(saved, thread.nowNanos()));
+    opened.read().ifPresent(tokens::resume);
     opened.wanted = opened.mark(0, RESERVE);
     opened.disk.run();
     thread.after(CHECK, opened::check);
@@ -95,7 +95,7 @@ public final class TokenMarkFile implements AutoCloseable {
     if (isClosed) {
       return;
     }
-    Mark next = mark(tokens.floorAt(thread.nowNanos()), RESERVE);
+    Mark next = mark(tokens.floor(), RESERVE);
     if (isFailing
         || next.slot() != wanted.slot()
         || next.highest() - wanted.highest() >= RESERVE / 2) {

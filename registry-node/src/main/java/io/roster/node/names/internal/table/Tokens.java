@@ -3,6 +3,7 @@ package io.roster.node.names.internal.table;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
+import io.roster.core.time.Ticker;
 import io.roster.net.internal.SplitMix;
 import java.util.Comparator;
 import java.util.stream.IntStream;
@@ -23,8 +24,8 @@ import java.util.stream.IntStream;
  */
 public final class Tokens {
   /**
-   * More slots would serve more nodes, but a name's tokens run ahead of the clock when it is
-   * granted more than 1,000,000 / {@code SLOTS} times a second.
+   * More slots would serve more nodes, but a node can grant one name only 1,000,000 / {@code SLOTS}
+   * times a second.
    */
   public static final int SLOTS = 100;
 
@@ -37,12 +38,19 @@ public final class Tokens {
    */
   public static final long FAILOVER_STEPS = 500;
 
+  /** How far a burst of grants may take tokens ahead of the clock. A restart takes longer. */
+  private static final long LEAD_NANOS_MAX = 250_000_000;
+
   /** The highest token of the names with each hash. One for all names would limit their rate. */
   private final long[] byHash = new long[1_024];
+
+  /** For each hash, when the clock will have passed the numbers that this node has used up. */
+  private final long[] usedUntilNanos = new long[byHash.length];
 
   /** For each slot, the count of statements when a peer last stated it. */
   private final long[] stated = new long[SLOTS];
 
+  private Ticker ticker = () -> 0;
   private long statements;
   private long floor;
   private long floorNanos;
@@ -65,10 +73,19 @@ public final class Tokens {
     slot = Math.floorMod(SplitMix.next(self.name().value().hashCode()), SLOTS);
   }
 
+  /**
+   * Call it before the first token. A ticker that runs faster than the time of day takes the tokens
+   * ahead of it, and they fall when all nodes restart.
+   */
+  public void follow(Ticker ticker) {
+    long origin = ticker.nowNanos();
+    this.ticker = () -> ticker.nowNanos() - origin;
+  }
+
   /** Continues after the node's last run. */
-  public void resume(Mark saved, long nowNanos) {
+  public void resume(Mark saved) {
     slot = saved.slot;
-    raiseFloor(saved.highest, nowNanos);
+    raiseFloor(saved.highest);
   }
 
   public int slot() {
@@ -85,8 +102,8 @@ public final class Tokens {
   }
 
   /** Call it with each mark of a peer. */
-  public void heard(Mark mark, boolean isPeerOlder, long nowNanos) {
-    raiseFloor(mark.highest, nowNanos);
+  public void heard(Mark mark, boolean isPeerOlder) {
+    raiseFloor(mark.highest);
     stated[mark.slot] = ++statements;
     if (mark.slot == slot && isPeerOlder) {
       // A peer that is silent may only be cut off, so its slot is the last choice.
@@ -98,10 +115,16 @@ public final class Tokens {
     }
   }
 
+  /** Whether a new owner must wait, because the name's tokens would outrun the clock. */
+  public boolean isTooFast(ProcessName name) {
+    return usedUntilNanos[hash(name.value())] - ticker.nowNanos() >= LEAD_NANOS_MAX;
+  }
+
   /** A token of at least {@code least} for a new owner of the name. */
-  public long next(ProcessName name, long least, long nowNanos) {
-    return raised(
-        name, Math.max(least, Math.max(floorAt(nowNanos), byHash[hash(name.value())]) + 1));
+  public long next(ProcessName name, long least) {
+    int hash = hash(name.value());
+    usedUntilNanos[hash] = Math.max(usedUntilNanos[hash], ticker.nowNanos()) + SLOTS * 1_000L;
+    return raised(name, Math.max(least, Math.max(floor(), byHash[hash]) + 1));
   }
 
   /** The first token from {@code least} on, for an owner whose token this node has granted. */
@@ -123,10 +146,10 @@ public final class Tokens {
     return Math.floorMod(name.hashCode(), byHash.length);
   }
 
-  private void raiseFloor(long token, long nowNanos) {
-    if (token > floorAt(nowNanos)) {
+  private void raiseFloor(long token) {
+    if (token > floor()) {
       floor = token;
-      floorNanos = nowNanos;
+      floorNanos = ticker.nowNanos();
       highest = Math.max(highest(), token);
     }
   }
@@ -135,8 +158,8 @@ public final class Tokens {
    * The floor advances, so that later grants differ by more than {@link #FAILOVER_STEPS}. It does
    * so at half the speed of a clock, which therefore catches up.
    */
-  public long floorAt(long nowNanos) {
-    return floor == 0 ? 0 : floor + (nowNanos - floorNanos) / 2_000;
+  public long floor() {
+    return floor == 0 ? 0 : floor + (ticker.nowNanos() - floorNanos) / 2_000;
   }
 
   /** The time with which a node begins a tenure in the voters' log, whose tokens exceed it. */
