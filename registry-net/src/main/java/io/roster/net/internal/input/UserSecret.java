@@ -31,6 +31,7 @@ public record UserSecret(List<Path> folders, String user) {
   private static final String FILE = "secret";
   private static final String PREFIX = "roster-generated-";
   private static final int BYTES = 32;
+  private static final int FILE_BYTES_MAX = 1024;
   private static final String OWN_SECRET =
       "set a secret (ROSTER_CLUSTER_SECRET for a node, the client secret for a client)";
 
@@ -105,12 +106,19 @@ public record UserSecret(List<Path> folders, String user) {
         requirePrivate(file);
       }
       checkArgument(
-          Files.size(file) > 0, "expected a secret in %s, got: an empty file. Delete it", file);
+          Files.size(file) <= FILE_BYTES_MAX,
+          "expected a secret in %s, got: more than %s bytes. Delete it",
+          file,
+          FILE_BYTES_MAX);
+      // Not through UserText, which a plain client cannot use.
+      String secret = UserValues.withoutMark(Files.readString(file)).strip();
+      checkArgument(
+          !secret.isEmpty(), "expected a secret in %s, got: an empty file. Delete it", file);
+      return Secrets.of(FILE, secret);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "expected a secret in %s, got: %s. Delete it, or %s".formatted(file, e, OWN_SECRET), e);
     }
-    return Secrets.in(FILE, file);
   }
 
   private void requirePrivate(Path file) throws IOException {

@@ -88,6 +88,22 @@ class UserSecretTest {
   }
 
   @Test
+  void a_copy_that_an_editor_has_saved_gives_the_same_secret() throws IOException {
+    String secret = in(home).get();
+    Files.writeString(home.resolve("secret"), "\uFEFF" + secret + " \r\n\r\n");
+
+    assertThat(in(home).get()).isEqualTo(secret);
+  }
+
+  @Test
+  void a_large_file_is_refused_with_the_remedy() throws IOException {
+    var _ = in(home).get();
+    Files.writeString(home.resolve("secret"), "x".repeat(1025));
+
+    assertThatThrownBy(in(home)::get).hasMessageContaining("more than 1024 bytes. Delete it");
+  }
+
+  @Test
   void an_empty_file_is_refused_with_the_remedy() throws IOException {
     var _ = in(home).get();
     Files.writeString(home.resolve("secret"), "");
