@@ -245,7 +245,8 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
         Unloading.beforeStart();
         var routes = new RouteTable();
         nodeModules().forEach(module -> module.addRoutes(routes));
-        node = new NodeStarter(options, ModuleSetup.of(modules), routes, stops).start();
+        NodeOptions versioned = options.withFoundAppVersion(JarVersions.of(modules));
+        node = new NodeStarter(versioned, ModuleSetup.of(modules), routes, stops).start();
         // Before the modules start, because the JVM may shut down meanwhile.
         if (leavesOnShutdown) {
           node.addShutdownHook();

@@ -13,9 +13,11 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.info.BuildProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -51,6 +53,22 @@ final class NodeBeans {
     return options.withStore(dataSource);
   }
 
+  /** Spring Boot takes {@code spring.application.version} from the manifest of the main class. */
+  private static NodeOptions withVersion(NodeOptions options, ApplicationContext context) {
+    // Unlike the environment, the binder does not throw for a placeholder that it cannot resolve.
+    var declared =
+        Binder.get(context.getEnvironment()).bind("spring.application.version", String.class);
+    return Optional.ofNullable(declared.orElse(null))
+        .or(() -> versionOfBuild(context))
+        .map(options::withFoundAppVersion)
+        .orElse(options);
+  }
+
+  private static Optional<String> versionOfBuild(ApplicationContext context) {
+    return Optional.ofNullable(context.getBeanProvider(BuildProperties.class).getIfUnique())
+        .map(BuildProperties::getVersion);
+  }
+
   @Bean
   @ConditionalOnMissingBean
   RosterNode rosterNode(
@@ -58,7 +76,7 @@ final class NodeBeans {
     ObjectSource beans =
         type -> Optional.ofNullable(context.getBeanProvider(type).getIfAvailable());
     var builder =
-        RosterNode.builder(withDataSource(options, context))
+        RosterNode.builder(withVersion(withDataSource(options, context), context))
             .withoutShutdownHook()
             .module(new TelemetryModule(context))
             .module(setup -> setup.provide(ObjectSource.class, beans));

@@ -25,12 +25,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.info.BuildProperties;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -68,6 +70,25 @@ class RosterAutoConfigurationIT {
               assertThat(reply).isEqualTo("call 1");
               assertThat(context.getBean(RosterNode.class).id().name().value()).isEqualTo("own");
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "unrelated=1, 1.0",
+    "spring.application.version=2.0, 2.0",
+    "roster.app-version=3.0, 3.0"
+  })
+  void a_node_has_the_version_of_the_build_unless_a_property_sets_one(
+      String property, String version) {
+    var build = new Properties();
+    build.setProperty("version", "1.0");
+    runner
+        .withBean(BuildProperties.class, () -> new BuildProperties(build))
+        .withPropertyValues("roster.name=a", "roster.port=0", property)
+        .run(
+            context ->
+                assertThat(context.getBean(RosterNode.class).options().appVersion())
+                    .isEqualTo(version));
   }
 
   @Test

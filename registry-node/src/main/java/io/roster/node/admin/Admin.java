@@ -74,7 +74,7 @@ public final class Admin implements AutoCloseable {
     part = Part.start(parts.system(), "admin");
     checks = new NodeReadiness(parts);
     picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
-    peers = new PeerChannel(parts.transport());
+    peers = new PeerChannel(parts.transport(), options.appVersion());
     view = new LiveView(parts, checks, expiry, picture, peers);
     metrics = new NodeMetrics(parts.services().meters(), options.name().value());
   }
@@ -91,6 +91,7 @@ public final class Admin implements AutoCloseable {
     new ProcessRoutes(view).install(routes);
     NodeProbe.install(routes, parts, view, scans);
     metrics.install(routes, view);
+    metrics.installAppVersion(options.appVersion());
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);

@@ -141,6 +141,7 @@ public interface NodeView {
    * @param inArbiter whether this node's Hazelcast member lists it
    * @param arbiterReady whether it reports that its Hazelcast member has joined
    * @param commit of its build; empty, like {@code commitDate}, unless it is this or a linked node
+   * @param appVersion of its application; empty like {@code commit}, or if the node knows none
    */
   record MemberRow(
       String name,
@@ -160,7 +161,8 @@ public interface NodeView {
       int protocolOldest,
       int protocolNewest,
       String commit,
-      String commitDate) {
+      String commitDate,
+      String appVersion) {
 
     /** The state of a node that Hazelcast lists but gossip does not know. */
     public static final String UNKNOWN = "unknown";
@@ -197,7 +199,8 @@ public interface NodeView {
           1,
           1,
           commit.hash(),
-          commit.date());
+          commit.date(),
+          "");
     }
 
     public boolean isForeign() {

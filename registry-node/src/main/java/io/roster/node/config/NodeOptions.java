@@ -2,6 +2,7 @@ package io.roster.node.config;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Range;
 import io.roster.core.identity.NodeName;
@@ -32,6 +33,7 @@ import javax.sql.DataSource;
  * detail.
  */
 public final class NodeOptions {
+  private static final int APP_VERSION_CHARS_MAX = 100;
   private static final int PORT_STEP = 100;
   private static final int VOTERS_MAX = 15;
   static final int BASE_PORT_MAX = 65_535 - 3 * PORT_STEP;
@@ -77,6 +79,7 @@ public final class NodeOptions {
     int storeShards;
     int storeConnections = 7;
     List<Path> modules = List.of();
+    String appVersion = "";
     int weight = 1;
     SortedSet<String> roles = ImmutableSortedSet.of();
     Duration drainTimeout = Duration.ofSeconds(20);
@@ -399,6 +402,32 @@ public final class NodeOptions {
     return with(next -> next.modules = List.copyOf(jars));
   }
 
+  /**
+   * Sets the version of your application, which {@code roster members}, the status page and the
+   * metrics show. Empty, the default: the version in the jars of the modules.
+   */
+  public NodeOptions withAppVersion(String version) {
+    checkArgument(
+        version.length() <= APP_VERSION_CHARS_MAX
+            && version.chars().noneMatch(Character::isISOControl),
+        "expected a version of one line and at most %s characters, got: \"%s\"",
+        APP_VERSION_CHARS_MAX,
+        version);
+    return with(next -> next.appVersion = version);
+  }
+
+  /**
+   * Sets a version from the build, unless one is set. It is cut to fit, so that it stops no node.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public NodeOptions withFoundAppVersion(String version) {
+    String line = version.replaceAll("\\p{Cc}", " ").strip();
+    return values.appVersion.isEmpty()
+        ? withAppVersion(Ascii.truncate(line, APP_VERSION_CHARS_MAX, "..."))
+        : this;
+  }
+
   /** Sets the node's share of the workers: 1 is normal, 2 twice as many, 0 none. */
   public NodeOptions withWeight(int weight) {
     checkArgument(weight >= 0 && weight <= 100, "expected a weight from 0 to 100, got: %s", weight);
@@ -659,6 +688,11 @@ public final class NodeOptions {
 
   public List<Path> modules() {
     return values.modules;
+  }
+
+  /** Empty if it is unknown. The options of a running node have the version that it has found. */
+  public String appVersion() {
+    return values.appVersion;
   }
 
   public int weight() {

@@ -138,6 +138,7 @@ public final class OptionsReader {
         it ->
             text("roster.data-dir").isEmpty() ? it : path("roster.data-dir", it::withDataDirectory),
         it -> it.withModules(list("roster.modules", this::jars)),
+        it -> parse("roster.app-version", it::withAppVersion),
         it -> number("roster.weight", it::withWeight),
         it -> it.withRoles(roles()),
         it -> duration("roster.stop.drain", it::withDrainTimeout),

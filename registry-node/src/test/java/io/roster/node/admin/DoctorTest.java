@@ -261,6 +261,7 @@ class DoctorTest {
         old,
         young,
         "",
+        "",
         "");
   }
 }

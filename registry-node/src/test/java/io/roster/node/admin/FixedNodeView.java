@@ -51,6 +51,7 @@ final class FixedNodeView implements NodeView {
             1,
             2,
             "",
+            "",
             "");
     return new Members("a", 1, List.of(self), viewsDisagreeMs == 0, viewsDisagreeMs, 0, 0);
   }

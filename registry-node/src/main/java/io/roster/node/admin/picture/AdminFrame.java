@@ -72,8 +72,12 @@ public sealed interface AdminFrame {
    */
   record Resources(long heapBytes, long heapBytesMax, int cpuPercent, int cores) {}
 
-  /** The commit that the sender was built from. */
-  record BuiltFrom(String commit) implements AdminFrame {}
+  /**
+   * The commit of Roster that the sender was built from, and the version of its application.
+   *
+   * @param appVersion empty if it is unknown. Nodes of release 7 send none, and skip it
+   */
+  record BuiltFrom(String commit, Optional<String> appVersion) implements AdminFrame {}
 
   /** A request for a route of the receiver's admin port, such as {@code POST /drain}. */
   record Ask(long id, String route, Map<String, String> segments) implements AdminFrame {}

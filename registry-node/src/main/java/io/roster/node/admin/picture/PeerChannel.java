@@ -35,11 +35,18 @@ public final class PeerChannel {
   private static final Logger LOG = Loggers.of(PeerChannel.class);
 
   private final Transport transport;
+  private final Build own;
   private final PendingRequests<NodeName, Optional<Reply>> waiting = new PendingRequests<>();
-  private final Map<NodeId, SourceCommit> commits = new ConcurrentHashMap<>();
+  private final Map<NodeId, Build> builds = new ConcurrentHashMap<>();
 
-  public PeerChannel(Transport transport) {
+  private record Build(SourceCommit commit, String appVersion) {
+    static final Build UNKNOWN = new Build(SourceCommit.UNKNOWN, "");
+  }
+
+  /** {@code appVersion} is that of this node, or empty. */
+  public PeerChannel(Transport transport, String appVersion) {
     this.transport = transport;
+    this.own = new Build(SourceCommit.OWN, appVersion);
   }
 
   /** {@code loads} and {@code usages} must not block. {@code asks} runs on a new virtual thread. */
@@ -47,7 +54,7 @@ public final class PeerChannel {
       BiConsumer<NodeName, Load> loads,
       BiConsumer<NodeName, Usage> usages,
       Function<Ask, Reply> asks) {
-    transport.onLinks(Transport.LinkListener.of(this::sendCommit, this::onDown));
+    transport.onLinks(Transport.LinkListener.of(this::sendBuild, this::onDown));
     transport.onFrames(
         Feature.ADMIN,
         (from, frame) -> {
@@ -55,7 +62,7 @@ public final class PeerChannel {
             switch (AdminFrame.decode(frame.payload())) {
               case Load load -> loads.accept(from.name(), load);
               case Usage usage -> usages.accept(from.name(), usage);
-              case BuiltFrom(String commit) -> onCommit(from, commit);
+              case BuiltFrom build -> onBuild(from, build);
               case Ask ask -> Thread.startVirtualThread(() -> send(from.name(), asks.apply(ask)));
               case Reply reply -> onReply(from.name(), reply);
             }
@@ -63,24 +70,33 @@ public final class PeerChannel {
             LOG.debug("admin: dropped an invalid frame from {}: {}", from, e.getMessage());
           }
         });
-    transport.peers().forEach(this::sendCommit);
+    transport.peers().forEach(this::sendBuild);
   }
 
   /** Unknown unless it is this node or a linked one. */
   public SourceCommit commitOf(NodeId node) {
-    return node.equals(transport.self())
-        ? SourceCommit.OWN
-        : commits.getOrDefault(node, SourceCommit.UNKNOWN);
+    return buildOf(node).commit();
   }
 
-  private void sendCommit(NodeId peer) {
-    send(peer.name(), new BuiltFrom(SourceCommit.OWN.line()));
+  /** Empty unless it is this node or a linked one, and knows the version of its application. */
+  public String appVersionOf(NodeId node) {
+    return buildOf(node).appVersion();
+  }
+
+  private Build buildOf(NodeId node) {
+    return node.equals(transport.self()) ? own : builds.getOrDefault(node, Build.UNKNOWN);
+  }
+
+  private void sendBuild(NodeId peer) {
+    Optional<String> version = Optional.of(own.appVersion()).filter(it -> !it.isEmpty());
+    send(peer.name(), new BuiltFrom(own.commit().line(), version));
   }
 
   /** Replies once, because the peer may not have listened yet when the link came up. */
-  private void onCommit(NodeId from, String line) {
-    if (commits.put(from, SourceCommit.parse(line)) == null) {
-      sendCommit(from);
+  private void onBuild(NodeId from, BuiltFrom frame) {
+    var build = new Build(SourceCommit.parse(frame.commit()), frame.appVersion().orElse(""));
+    if (builds.put(from, build) == null) {
+      sendBuild(from);
     }
   }
 
@@ -111,7 +127,7 @@ public final class PeerChannel {
   }
 
   private void onDown(NodeId peer) {
-    commits.remove(peer);
+    builds.remove(peer);
     waiting.idsOf(peer.name()).forEach(waiting::abandon);
   }
 

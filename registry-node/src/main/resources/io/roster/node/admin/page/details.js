@@ -34,6 +34,7 @@ export function openNode(name) {
       node.resumed > 0 && ['Now elsewhere', count(node.resumed, 'worker')],
       isUp(node) && ['Messages', `${number(new Map(Object.entries(latest.messages)).get(name) ?? 0)} per second`],
       ...!member ? [] : [
+        member.appVersion && ['App version', member.appVersion],
         ['Commit', member.commit ? `${member.commit} of ${member.commitDate}` : 'unknown'],
         ['Link', link],
         isUp(node) && member.roundTripMicros >= 0 && ['Round trip', `${number(member.roundTripMicros / 1000)} ms`],

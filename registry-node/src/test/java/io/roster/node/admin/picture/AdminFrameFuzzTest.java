@@ -28,7 +28,8 @@ class AdminFrameFuzzTest {
           Optional.of("a zombie"));
 
   private static final AdminFrame LOAD = new AdminFrame.Load(9, 8, 6, 5, 4, 3);
-  private static final AdminFrame BUILT_FROM = new AdminFrame.BuiltFrom("0123abcd 2026-03-04");
+  private static final AdminFrame BUILT_FROM =
+      new AdminFrame.BuiltFrom("0123abcd 2026-03-04", Optional.empty());
 
   @Test
   void nodes_of_version_9_have_the_same_bytes() throws CodecException {
@@ -63,6 +64,7 @@ class AdminFrameFuzzTest {
             encode(LOAD),
             encode(USAGE),
             encode(BUILT_FROM),
+            encode(new AdminFrame.BuiltFrom("", Optional.of("1.4.0"))),
             encode(new AdminFrame.Ask(1, "POST /drain", Map.of("node", "b"))),
             encode(new AdminFrame.Reply(1, 200, "{}"))),
         bytes -> AdminFrame.decode(ByteString.copyFrom(bytes)),

@@ -20,8 +20,8 @@ class PeerChannelTest {
   @Test
   void nodes_know_each_others_commit_while_they_are_linked_even_if_one_listens_late() {
     try (var network = new LoopbackNetwork()) {
-      var a = new PeerChannel(network.join(A, inbox::add, _ -> false));
-      var b = new PeerChannel(network.join(B, inbox::add, _ -> false));
+      var a = new PeerChannel(network.join(A, inbox::add, _ -> false), "1.4");
+      var b = new PeerChannel(network.join(B, inbox::add, _ -> false), "");
       listen(a);
       network.link(A.name(), B.name());
       assertThat(commitAt(a, B)).isSameAs(SourceCommit.UNKNOWN);
@@ -29,6 +29,8 @@ class PeerChannelTest {
       listen(b);
       assertThat(commitAt(a, B)).isEqualTo(SourceCommit.OWN);
       assertThat(commitAt(b, A)).isEqualTo(SourceCommit.OWN);
+      assertThat(b.appVersionOf(A)).isEqualTo("1.4");
+      assertThat(a.appVersionOf(B)).isEmpty();
 
       network.cut(A.name(), B.name());
       assertThat(commitAt(a, B)).isSameAs(SourceCommit.UNKNOWN);

@@ -226,7 +226,8 @@ public record LiveView(
         metadata.protocols().oldest(),
         metadata.protocols().newest(),
         commit.hash(),
-        commit.date());
+        commit.date(),
+        peers.appVersionOf(id));
   }
 
   private static NameRow row(Claim claim) {

@@ -111,6 +111,13 @@ public final class NodeMetrics implements AutoCloseable {
     routes.get("/metrics", _ -> new AdminRoutes.Text(CONTENT_TYPE, prometheus.scrape()));
   }
 
+  /** An unknown version, which is empty, has no series. */
+  public void installAppVersion(String version) {
+    if (!version.isEmpty()) {
+      gauge("roster.app.info", "The version of the application", () -> 1, "version", version);
+    }
+  }
+
   public void install(Supplier<SystemStats> processes) {
     counter(
         "roster.messages.refused",

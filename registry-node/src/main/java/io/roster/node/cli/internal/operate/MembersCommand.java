@@ -1,5 +1,7 @@
 package io.roster.node.cli.internal.operate;
 
+import com.google.common.base.Strings;
+import com.google.common.collect.Lists;
 import com.google.common.collect.ObjectArrays;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -101,8 +103,8 @@ public final class MembersCommand implements RosterCommand {
   static String text(NodeView.Members members, JsonArray listed) {
     var text = new StringWriter();
     var out = new PrintWriter(text);
-    var table =
-        new Table(
+    var titles =
+        Lists.newArrayList(
             "name",
             "incarnation",
             "state",
@@ -113,9 +115,17 @@ public final class MembersCommand implements RosterCommand {
             "weight",
             "gossip",
             "commit");
+    boolean hasAppVersions = members.members().stream().anyMatch(it -> !appVersion(it).equals("-"));
+    if (hasAppVersions) {
+      titles.add("app version");
+    }
+    var table = new Table(titles.toArray(String[]::new));
     for (var row : listed) {
       var member = Json.read(row, NodeView.MemberRow.class);
       var cells = ObjectArrays.concat(cells(members, member), commit(member));
+      if (hasAppVersions) {
+        cells = ObjectArrays.concat(cells, appVersion(member));
+      }
       if (members.isIntruder(member)) {
         table.wrong(cells);
       } else {
@@ -182,6 +192,11 @@ public final class MembersCommand implements RosterCommand {
 
   private static String commit(NodeView.MemberRow member) {
     return member.commit().isEmpty() ? "-" : member.commit() + " " + member.commitDate();
+  }
+
+  /** The JSON of a node of release 7 lacks the key. */
+  private static String appVersion(NodeView.MemberRow member) {
+    return Strings.isNullOrEmpty(member.appVersion()) ? "-" : member.appVersion();
   }
 
   private static String arbiter(NodeView.MemberRow member) {

@@ -3,6 +3,7 @@ package io.roster.node.cli.internal.operate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
+import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.internal.AdminGson;
@@ -43,6 +44,7 @@ class MembersCommandTest {
         List.of(),
         1,
         1,
+        "",
         "",
         "");
   }
@@ -103,7 +105,7 @@ class MembersCommandTest {
     var row =
         new MemberRow(
             "b", 7, "alive", 5, 1_234, "", "", true, "", false, false, false, 1, List.of(), 1, 1,
-            "", "");
+            "", "", "");
 
     assertThat(text(new Members("a", 7, List.of(row), true, 0, 0, 0)))
         .containsPattern("1\\.2 ms +up +- ")
@@ -195,6 +197,22 @@ class MembersCommandTest {
     assertThat(MembersCommand.text(members, rows).lines().limit(3))
         .map(line -> line.replaceAll(".*  ", ""))
         .containsExactly("commit", "0123abcd 2026-03-04", "-");
+  }
+
+  @Test
+  void the_column_of_app_versions_appears_once_a_node_has_one() {
+    var alive = member("a", "alive", 2, -1);
+    JsonArray rows = rows(new Members("a", 7, List.of(alive, alive, alive), true, 0, 0, 0));
+    rows.get(0).getAsJsonObject().addProperty("appVersion", "1.4.0");
+    rows.get(2).getAsJsonObject().remove("appVersion"); // as from a node of release 7
+    List<MemberRow> read =
+        rows.asList().stream().map(it -> Json.read(it, MemberRow.class)).toList();
+
+    assertThat(text(new Members("a", 7, read, true, 0, 0, 0)).lines().limit(4))
+        .map(line -> line.replaceAll(".*  ", ""))
+        .containsExactly("app version", "1.4.0", "-", "-");
+    assertThat(text(new Members("a", 7, read.subList(1, 3), true, 0, 0, 0)))
+        .doesNotContain("app version");
   }
 
   @Test
