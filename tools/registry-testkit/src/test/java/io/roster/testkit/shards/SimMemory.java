@@ -38,7 +38,7 @@ final class SimMemory implements MemoryPartitions, Eras.Disk {
 
   private final SimShardNode node;
   private LocalPartitions partitions;
-  private int merges;
+  int merges;
   private int lost;
 
   /** Joins a node, or founds a store. */

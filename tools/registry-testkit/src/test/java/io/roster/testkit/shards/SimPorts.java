@@ -109,7 +109,13 @@ record SimPorts(SimShardNode node)
 
   @Override
   public void onRejected(Activation worker, Change.Result result) {
-    if (!node.world.lost(worker.name())) {
+    // A worker that runs on every side may meet a row of the other side, which it has not read.
+    boolean mayMeetRow =
+        result == Change.Result.CONFLICT
+            && node.world.plan.isInMemory()
+            && !node.world.plan.isExclusive()
+            && node.memory().merges > 0;
+    if (!mayMeetRow && !node.world.lost(worker.name())) {
       throw new AssertionError("expected no " + result + " without a loss, for " + worker.name());
     }
   }

@@ -94,6 +94,10 @@ public final class Directory {
     return isNewer;
   }
 
+  boolean knowsLaterTerm(Ownership ownership) {
+    return find(ownership.shard()).filter(it -> it.term() > ownership.term()).isPresent();
+  }
+
   /** Ignores this generation of a declared worker from now on. Returns whether it was known. */
   boolean markStopped(Ownership ownership) {
     tombstones.putLast(ownership.shard(), ownership.generation());

@@ -191,6 +191,8 @@ final class DirectorySync {
   void onAnnounced(List<Ownership> ownerships) {
     ownerships.forEach(this::learn);
     ownerships.stream().filter(it -> !directory.hasTombstone(it)).forEach(router::onOwner);
+    // The report is late, or a merge of the store has dropped the term that this node knows.
+    isReadDue |= ownerships.stream().anyMatch(directory::knowsLaterTerm);
   }
 
   void onGone(Ownership ownership) {

@@ -96,7 +96,10 @@ public record ActivationReports(
   @Override
   public void onRejected(Activation worker, Change.Result result) {
     if (result == Change.Result.CONFLICT) {
-      onWarning(worker, "its stored version has gone back, as after a restore", "it starts again");
+      onWarning(
+          worker,
+          "its stored version has changed, as after a restore or a split",
+          "it starts again");
     } else {
       onWarning(worker, "the store has refused its state", "it starts again with the last one");
     }
