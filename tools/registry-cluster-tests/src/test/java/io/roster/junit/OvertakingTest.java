@@ -10,6 +10,7 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.RosterNode;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -120,29 +121,53 @@ class OvertakingTest {
     }
   }
 
+  private static void killBeforeNextCallArrives(RosterNode node, WorkerRef<Add> journal) {
+    var process = node.names().whereis(journal.name()).orElseThrow();
+    Runnable kill = () -> node.system().exit(process, ExitReason.killed());
+    HOOK.set(
+        new Hook(
+            ".Request.deliver(",
+            () -> {
+              var _ = Thread.startVirtualThread(kill);
+              await().atMost(TIMEOUT).until(() -> !node.system().isAlive(process));
+              return true;
+            }));
+  }
+
   @ModeTest
-  void a_call_that_misses_a_killed_process_is_not_sent_again(Mode mode) {
+  void a_blocking_call_that_misses_a_killed_process_runs_in_the_next(Mode mode) {
     try (var cluster = mode.start(1, journals)) {
-      var node = cluster.node();
       for (var journal :
           List.of(cluster.worker(journals, "1"), cluster.client().worker(journals, "2"))) {
         var _ = add(journal, "first").join().orElseThrow();
-        var process = node.names().whereis(journal.name()).orElseThrow();
-        Runnable kill = () -> node.system().exit(process, ExitReason.killed());
-        HOOK.set(
-            new Hook(
-                ".Request.deliver(",
-                () -> {
-                  var _ = Thread.startVirtualThread(kill);
-                  await().atMost(TIMEOUT).until(() -> !node.system().isAlive(process));
-                  return true;
-                }));
+        killBeforeNextCallArrives(cluster.node(), journal);
+
+        CallResult<List<String>> result =
+            journal.call(reply -> new Add("missed", new ArrayList<>(), reply), TIMEOUT);
+
+        assertThat(HOOK).hasNullValue();
+        assertThat(result.orElseThrow()).containsExactly("first", "missed");
+      }
+    }
+  }
+
+  @ModeTest
+  void a_call_that_misses_a_killed_process_does_not_run_after_a_later_one(Mode mode) {
+    try (var cluster = mode.start(1, journals)) {
+      for (var journal :
+          List.of(cluster.worker(journals, "1"), cluster.client().worker(journals, "2"))) {
+        var _ = add(journal, "first").join().orElseThrow();
+        killBeforeNextCallArrives(cluster.node(), journal);
 
         var missed = add(journal, "missed");
         var next = add(journal, "next");
 
-        assertThat(failureOf(missed.join()).certainlyNotRun()).isTrue();
-        assertThat(next.join().orElseThrow()).containsExactly("first", "next");
+        if (missed.join() instanceof CallResult.Failed<?>(var failure)) {
+          assertThat(failure.certainlyNotRun()).isTrue();
+          assertThat(next.join().orElseThrow()).containsExactly("first", "next");
+        } else {
+          assertThat(next.join().orElseThrow()).containsExactly("first", "missed", "next");
+        }
       }
     }
   }

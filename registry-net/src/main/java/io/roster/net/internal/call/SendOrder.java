@@ -110,6 +110,14 @@ public final class SendOrder<K> {
       }
     }
 
+    /** As {@link #requeue}, but fails if a later message has left, to whichever process. */
+    public boolean requeueIfLast() {
+      synchronized (lock) {
+        Queue queue = queues.get(recipient);
+        return queue != null && queue.lastSent == number && requeue();
+      }
+    }
+
     /** The message has a result, and will not be sent again. */
     public void close() {
       Queue queue;
@@ -137,6 +145,7 @@ public final class SendOrder<K> {
     /** Identifies the running wait for the previous process. */
     private @Nullable Object hold;
 
+    private long lastSent = -1;
     private boolean isSending;
 
     Queue(K recipient) {
@@ -218,6 +227,7 @@ public final class SendOrder<K> {
         unsent.remove(ticket.number);
         unanswered.add(ticket);
         current = ticket.to;
+        lastSent = Math.max(lastSent, ticket.number);
         hold = null;
         return ticket.send;
       }

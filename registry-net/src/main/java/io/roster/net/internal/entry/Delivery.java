@@ -241,13 +241,18 @@ final class Delivery {
     if (message.to() instanceof Recipient.Global(var name)
         && gone instanceof Pid pid
         && remaining().isPositive()
-        && route == null // a route has not held the later messages back
         && countRetry() <= RETRIES_MAX
-        && requireNonNull(ticket).requeue()) {
+        && requeue()) {
       forwardAfterLookup(name, Optional.of(pid));
     } else {
       fail(new CallFailure.ServerDown(gone, ExitReason.noProcess()));
     }
+  }
+
+  /** A route hides the worker's process, so later messages have not waited for this one. */
+  private boolean requeue() {
+    SendOrder<Recipient>.Ticket place = requireNonNull(ticket);
+    return route == null ? place.requeue() : place.requeueIfLast();
   }
 
   private void fail(CallFailure failure) {

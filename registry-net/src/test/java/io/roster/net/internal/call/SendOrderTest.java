@@ -83,6 +83,16 @@ class SendOrderTest {
   }
 
   @Test
+  void only_the_last_message_returns_if_the_processes_are_not_told_apart() throws Exception {
+    send(first, OLD, "1");
+    send(second, OLD, "2");
+    awaitSent("12");
+
+    assertThat(first.requeueIfLast()).isFalse();
+    assertThat(second.requeueIfLast()).isTrue();
+  }
+
+  @Test
   void nothing_remains_of_closed_tickets() {
     send(first, OLD, "1");
     assertThat(order).extracting("queues", MAP).containsOnlyKeys("worker");
