@@ -229,7 +229,7 @@ class ReliableSendsTest {
       MailMessage.Answer answer =
           to.call(
                   (ReplyTo<MailMessage.Answer> reply) ->
-                      new MailMessage.Post(reply, 1, 1, 0, 1, "words/from", message),
+                      new MailMessage.Post(reply, 1, 1, 0, 1, "words/from", message, 0),
                   TIMEOUT)
               .orElseThrow();
 

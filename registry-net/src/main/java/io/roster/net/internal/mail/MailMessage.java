@@ -26,39 +26,14 @@ public sealed interface MailMessage {
       String sender,
       Packed message,
       long fence)
-      implements MailMessage {
-
-    public Post(
-        ReplyTo<Answer> replyTo,
-        long origin,
-        long number,
-        long previous,
-        long stampMillis,
-        String sender,
-        Packed message) {
-      this(replyTo, origin, number, previous, stampMillis, sender, message, 0);
-    }
-
-    public Post withFence(long known) {
-      return new Post(replyTo, origin, number, previous, stampMillis, sender, message, known);
-    }
-  }
+      implements MailMessage {}
 
   /**
    * The sender has forgotten all up to {@code number}. No attempt of those has a later stamp.
    *
    * @param fence as in a {@link Post}
    */
-  record Release(long origin, long number, long stampMillis, long fence) implements MailMessage {
-
-    public Release(long origin, long number, long stampMillis) {
-      this(origin, number, stampMillis, 0);
-    }
-
-    public Release withFence(long known) {
-      return new Release(origin, number, stampMillis, known);
-    }
-  }
+  record Release(long origin, long number, long stampMillis, long fence) implements MailMessage {}
 
   /** A publication for a stored subscription. */
   record Notice(String topic, Packed message) implements MailMessage {}

@@ -393,15 +393,17 @@ final class WorkerMail implements DurableMailbox.Host {
   @Override
   public void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done) {
     Consumer<Answer> inProcess = answer -> process.send(() -> done.accept(answer));
-    long fence = ports.carrier().fence(); // before the write
-    Function<ReplyTo<Answer>, Post> fenced = build.andThen(post -> post.withFence(fence));
-    output.execute(() -> ports.carrier().call(to, fenced, callbacks.add(inProcess)::run));
+    output.execute(() -> ports.carrier().call(to, build, callbacks.add(inProcess)::run));
   }
 
   @Override
   public void release(Addressee to, Release release) {
-    Release fenced = release.withFence(ports.carrier().fence());
-    output.execute(() -> ports.carrier().cast(to, fenced));
+    output.execute(() -> ports.carrier().cast(to, release));
+  }
+
+  @Override
+  public long fence() {
+    return ports.carrier().fence();
   }
 
   @Override

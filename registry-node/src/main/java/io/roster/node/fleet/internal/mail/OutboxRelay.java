@@ -166,7 +166,8 @@ final class OutboxRelay {
       next = next.with(outbox.stamped(stamp));
     }
     if (removed > 0) {
-      host.release(line.to, new Release(outbox.origin(), removed, next.outbox().stampMillis()));
+      long stamped = next.outbox().stampMillis();
+      host.release(line.to, new Release(outbox.origin(), removed, stamped, host.fence()));
     }
     return next;
   }
@@ -222,9 +223,12 @@ final class OutboxRelay {
     line.inFlight++;
     String sender = host.name();
     long sentMillis = host.nowMillis();
+    long fence = host.fence(); // before the write
     host.post(
         entry.to(),
-        reply -> new Post(reply, origin, entry.number(), previous, stamp, sender, entry.message()),
+        reply ->
+            new Post(
+                reply, origin, entry.number(), previous, stamp, sender, entry.message(), fence),
         answer -> onAnswer(entry, line, answer, sentMillis));
   }
 

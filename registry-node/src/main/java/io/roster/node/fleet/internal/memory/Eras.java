@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,14 @@ public final class Eras {
    *
    * @param since the first era after the last drop of a member, which must be saved
    */
-  record Era(long number, long since, long spell, Set<NodeId> members, Set<String> outsiders) {}
+  record Era(long number, long since, long spell, Set<NodeId> members, Set<String> outsiders) {
+
+    /** Whether none of its nodes was dropped. */
+    boolean isWithin(Set<NodeId> membersNow, Supplier<Set<String>> outsidersNow) {
+      return membersNow.containsAll(members)
+          && (outsiders.isEmpty() || outsidersNow.get().containsAll(outsiders));
+    }
+  }
 
   /**
    * The side of a node before a survey.
@@ -167,10 +175,7 @@ public final class Eras {
     Optional<List<MemoryOutcome>> stamped = Optional.empty();
     // Another node may have left a member out of the marks while that still got every write.
     Era last = current;
-    boolean hasDropped =
-        last != null
-            && !(before.members.containsAll(last.members)
-                && before.outsiders.containsAll(last.outsiders));
+    boolean hasDropped = last != null && !last.isWithin(before.members, before::outsiders);
     if (doubt.isEmpty() && (hasDropped || !isSettled)) {
       // A restarted node may remember a later era than these copies and this clock have reached.
       long lostIn = marks.stream().mapToLong(MemoryMark::getLostIn).max().orElseThrow();
@@ -248,13 +253,9 @@ public final class Eras {
     boolean counts =
         sent == 0
             || Census.hasFailed(outcome)
-            || (majority != null && isCurrent(it -> hasAllOf(it, majority)));
+            || (majority != null
+                && isCurrent(it -> it.isWithin(majority.holders(), census.partitions::outsiders)));
     return counts ? outcome : withheld(MemoryOutcome.Result.UNKNOWN);
-  }
-
-  private boolean hasAllOf(Era era, MajoritySide majority) {
-    return majority.holders().containsAll(era.members)
-        && (era.outsiders.isEmpty() || census.partitions.outsiders().containsAll(era.outsiders));
   }
 
   private boolean isCurrent(Predicate<Era> also) {

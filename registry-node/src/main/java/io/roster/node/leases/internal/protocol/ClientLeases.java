@@ -293,10 +293,11 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   }
 
   private void coverLocks(LeaseRecord record) {
-    if (peers.needsMajority(record)) {
+    boolean hasLock = peers.needsMajority(record);
+    if (hasLock) {
       record.lockScans = 2; // the first may precede the loss of a silent peer's link
     }
-    if (peers.needsMajority(record) || record.hadLockBefore) {
+    if (hasLock || record.hadLockBefore) {
       lockTtl.cover(record.ttlNanos);
     }
   }

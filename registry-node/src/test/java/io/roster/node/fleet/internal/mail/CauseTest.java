@@ -15,7 +15,7 @@ class CauseTest extends MailboxFixture {
   private static final UUID ID = new UUID(1, 2);
 
   private void admit(Packed message) {
-    var post = new Post(address(), 7, START * 1_000, 0, host.now, "sender", message);
+    var post = new Post(address(), 7, START * 1_000, 0, host.now, "sender", message, 1);
     assertThat(mailbox.admit(post)).isTrue();
   }
 

@@ -51,7 +51,7 @@ class DurableMailboxTest {
   }
 
   private Post post(String sender, long origin, long stamp) {
-    return new Post(address(), origin, 1, 0, stamp, sender, TEXT);
+    return new Post(address(), origin, 1, 0, stamp, sender, TEXT, 1);
   }
 
   private @Nullable Object answerTo(OnceCall call) {
@@ -145,7 +145,7 @@ class DurableMailboxTest {
   void a_deleted_row_lasts_until_the_slowest_clock_refuses_late_copies() {
     assertThat(mailbox.admit(post("other", 7, START))).isTrue();
     assertThat(finish()).isEmpty();
-    mailbox.onRelease(new Release(7, 1, START));
+    mailbox.onRelease(new Release(7, 1, START, 1));
 
     host.now = mailbox.mail().endMillis(true) - Mail.SKEW_MILLIS;
     mailbox.load(Mail.NONE);
@@ -261,7 +261,7 @@ class DurableMailboxTest {
       case 3 ->
           Optional.ofNullable(host.posts.poll()).ifPresent(it -> it.done().accept(Answer.DONE));
       case 4 -> mailbox.admit(post("other", id, now));
-      case 5 -> mailbox.onRelease(new Release(id, 1, now));
+      case 5 -> mailbox.onRelease(new Release(id, 1, now, 1));
       case 6 -> mailbox.takeDue().filter(_ -> id % 3 == 0).ifPresent(_ -> mailbox.fail("thrown"));
       default ->
           mailbox.admit(

@@ -138,6 +138,11 @@ final class FakeMailboxHost implements DurableMailbox.Host {
   }
 
   @Override
+  public long fence() {
+    return 1;
+  }
+
+  @Override
   public void release(Addressee to, Release release) {
     releases.add(release);
   }

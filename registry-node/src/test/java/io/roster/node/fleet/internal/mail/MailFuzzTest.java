@@ -62,8 +62,8 @@ class MailFuzzTest {
   @Test
   void messages_between_nodes() throws CodecException {
     fuzz(
-        new MailMessage.Post(address(), 1, 3, 2, 4, "sender", StoredMailTest.MESSAGE),
-        new MailMessage.Release(1, 2, 3),
+        new MailMessage.Post(address(), 1, 3, 2, 4, "sender", StoredMailTest.MESSAGE, 1),
+        new MailMessage.Release(1, 2, 3, 1),
         new MailMessage.Notice("topic", StoredMailTest.MESSAGE),
         new MailMessage.Poke(address()),
         new MailMessage.Decision(address(), new UUID(1, 2), true),

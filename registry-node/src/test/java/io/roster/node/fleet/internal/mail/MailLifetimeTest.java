@@ -25,7 +25,7 @@ class MailLifetimeTest extends MailboxFixture {
   }
 
   private void deadLetter(long origin) {
-    assertThat(mailbox.admit(new Post(address(), origin, 1, 0, START, "other", TEXT))).isTrue();
+    assertThat(mailbox.admit(new Post(address(), origin, 1, 0, START, "other", TEXT, 1))).isTrue();
     assertThat(mailbox.fail("thrown")).isTrue();
   }
 
@@ -130,7 +130,8 @@ class MailLifetimeTest extends MailboxFixture {
   }
 
   private long relay(long origin, Packed message) {
-    assertThat(mailbox.admit(new Post(address(), origin, 1, 0, START, "other", message))).isTrue();
+    assertThat(mailbox.admit(new Post(address(), origin, 1, 0, START, "other", message, 1)))
+        .isTrue();
     assertThat(mailbox.receivedBytes()).isEqualTo(message.bytes());
     assertThat(mailbox.isSending()).isFalse();
     mailbox.step().enqueue(OTHER, message);
@@ -150,7 +151,7 @@ class MailLifetimeTest extends MailboxFixture {
     mailbox.timers().schedule("k", START + 1, 0, large);
     mailbox.step().enqueue(OTHER, large);
     commit();
-    assertThat(mailbox.admit(new Post(address(), 1, 1, 0, START, "other", large))).isTrue();
+    assertThat(mailbox.admit(new Post(address(), 1, 1, 0, START, "other", large, 1))).isTrue();
     assertThat(mailbox.fail("thrown")).isTrue();
 
     assertThat(mailbox.mail().bytes()).isBetween(30_000L, 31_000L);

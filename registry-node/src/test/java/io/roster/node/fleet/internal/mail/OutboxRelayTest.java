@@ -95,7 +95,7 @@ class OutboxRelayTest extends MailboxFixture {
 
       assertThat(mailbox.mail().outbox().entries()).isEmpty();
       assertThat(host.releases.removeLast())
-          .isEqualTo(new Release(last.origin(), last.number(), last.stampMillis()));
+          .isEqualTo(new Release(last.origin(), last.number(), last.stampMillis(), 1));
     }
     assertThat(host.releases).isEmpty();
   }

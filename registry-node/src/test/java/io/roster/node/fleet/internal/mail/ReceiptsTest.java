@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReceiptsTest extends MailboxFixture {
 
   private Post post(long origin, long number, long stamp) {
-    return new Post(address(), origin, number, number - 1, stamp, "other", TEXT);
+    return new Post(address(), origin, number, number - 1, stamp, "other", TEXT, 1);
   }
 
   private Post post(long origin, long number) {
@@ -62,7 +62,7 @@ class ReceiptsTest extends MailboxFixture {
   @Test
   void a_late_copy_does_not_run_when_its_receipt_is_gone() {
     handle(post(7, 1));
-    mailbox.onRelease(new Release(7, 1, START + 5));
+    mailbox.onRelease(new Release(7, 1, START + 5, 1));
     host.now += Receipts.GRACE_MILLIS - 1;
     handle(post(8, 1, START));
     host.now++;
@@ -77,8 +77,8 @@ class ReceiptsTest extends MailboxFixture {
   void a_receipt_lasts_a_year_unless_its_last_send_is_released() {
     handle(post(7, 1));
     handle(post(7, 2));
-    mailbox.onRelease(new Release(7, 1, START));
-    mailbox.onRelease(new Release(99, 2, START));
+    mailbox.onRelease(new Release(7, 1, START, 1));
+    mailbox.onRelease(new Release(99, 2, START, 1));
 
     host.now += Duration.ofDays(365).toMillis();
     handle(post(8, 1));
@@ -91,7 +91,7 @@ class ReceiptsTest extends MailboxFixture {
     host.attemptsMax = 3;
     handle(post(7, 1));
     assertThat(fail(post(7, 2))).isEqualTo(new Answer(Answer.Kind.WAIT, 5));
-    mailbox.onRelease(new Release(7, 1, START));
+    mailbox.onRelease(new Release(7, 1, START, 1));
     restart();
     host.now += 4;
     assertThat(answer(post(7, 1))).isEqualTo(Answer.DONE);
