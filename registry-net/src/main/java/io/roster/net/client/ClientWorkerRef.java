@@ -33,7 +33,8 @@ record ClientWorkerRef<M>(
   @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     var call = client.startCall(target(), declaredType, request, timeout);
-    return RosterClient.await(call.result().thenApply(result -> client.replyOf(result, onFailure)));
+    return RosterClient.await(
+        call.result().thenApply(result -> client.replyOf(call, result, onFailure)));
   }
 
   @Override
@@ -46,7 +47,7 @@ record ClientWorkerRef<M>(
     var future = new CallerFuture<CallResult<R>>();
     var unused =
         call.result()
-            .thenAccept(result -> future.complete(() -> client.replyOf(result, onFailure)));
+            .thenAccept(result -> future.complete(() -> client.replyOf(call, result, onFailure)));
     return future.cancelling(call.cancel());
   }
 

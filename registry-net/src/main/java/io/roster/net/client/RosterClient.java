@@ -48,6 +48,7 @@ import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Type;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -302,18 +303,22 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
    */
   public <R> CompletableFuture<CallResult<R>> callAsync(
       ClientTarget to, Function<ReplyTo<R>, ?> request, Duration timeout) {
-    return startCall(to, "", request, timeout)
-        .result()
-        .thenApply(result -> replyOf(result, RosterClient::failed));
+    Call call = startCall(to, "", request, timeout);
+    return call.result().thenApply(result -> replyOf(call, result, RosterClient::failed));
   }
 
   /** {@code workerType} is empty unless the recipient must be a declared worker of that type. */
-  <R> Pending startCall(
+  <R> Call startCall(
       ClientTarget to, String workerType, Function<ReplyTo<R>, ?> request, Duration timeout) {
     ReplyTo<R> replyTo =
         ReplyTo.of(handles, new Alias(handles.node(), nextAlias.incrementAndGet()));
-    return deliver(to, workerType, request.apply(replyTo), timeout, true);
+    Object message = request.apply(replyTo);
+    Pending sent = deliver(to, workerType, message, timeout, true);
+    return new Call(sent.result(), sent.cancel(), types.replyTypeOf(message, replyTo.alias()));
   }
+
+  /** A {@link Pending} request, with the type that it declares for its reply. */
+  record Call(CompletableFuture<Result> result, Runnable cancel, Type reply) {}
 
   /** Turns a failure into the result of a call. */
   interface OnFailure {
@@ -321,7 +326,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   }
 
   @SuppressWarnings("unchecked") // the ReplyTo fixed the type of the reply
-  <R> CallResult<R> replyOf(Result result, OnFailure onFailure) {
+  <R> CallResult<R> replyOf(Call call, Result result, OnFailure onFailure) {
     if (!(result instanceof Result.Reply reply)) {
       return result instanceof Result.Failure failure
           ? onFailure.resultOf(failure)
@@ -329,7 +334,9 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     }
     try {
       return new CallResult.Replied<>(
-          (R) types.decode(reply.type(), reply.value(), alias -> ReplyTo.of(handles, alias)));
+          (R)
+              types.decodeReply(
+                  reply.type(), reply.value(), call.reply(), alias -> ReplyTo.of(handles, alias)));
     } catch (CodecException e) {
       return onFailure.resultOf(Result.Failure.ofUnusableReply("decoded", e.getMessage()));
     }

@@ -208,6 +208,16 @@ final class LocalValues implements LocalCodec<CodecException> {
   }
 
   @Override
+  public Object loadReply(Packed reply, Type declared, Function<Alias, ReplyTo<?>> replies)
+      throws CodecException {
+    var in = new WireReader(ByteString.copyFrom(reply.value()), replies::apply, Source.MESSAGE);
+    MessageBody body = table.declared(declared).entryOf(reply.type(), in).body();
+    messages.checkParts(reply, "", body);
+    in.setAliasCheck((alias, part) -> messages.checkParts(reply, alias, part));
+    return TypeCodec.read(reply.type(), body, in);
+  }
+
+  @Override
   public long fingerprint(Object message) throws CodecException {
     var out = WireWriter.canonical();
     table.dynamic().writeWhole(out, message);

@@ -10,6 +10,7 @@ import io.roster.net.codec.internal.WireWriter;
 import io.roster.net.codec.internal.type.AliasTable;
 import io.roster.net.codec.internal.type.CodecFactory;
 import io.roster.net.codec.internal.type.DynamicCodec;
+import io.roster.net.codec.internal.type.ReplyHandles;
 import io.roster.net.codec.internal.type.ReplyTypes;
 import io.roster.net.internal.codec.Conversion;
 import java.lang.reflect.Type;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Strings, numbers, times, identifiers, arrays, collections, maps and optionals are built in.
  * Registering a type also registers its variants and the reply type of each {@code ReplyTo}, so one
  * registration covers a server's protocol. The alias of a reply type is the message's alias, a dot,
- * and its {@link WireName} or simple name.
+ * and its {@link WireName} or simple name. A caller reads the reply as the type that its {@code
+ * ReplyTo} declares, so the class may have another name or other users on the node that replies.
  *
  * <p>The JDK's collections keep their class, order and mutability, with these exceptions:
  *
@@ -47,6 +49,7 @@ public final class MessageTypes {
 
   private final AliasTable table;
   private final LocalValues local;
+  private final ReplyHandles handles = new ReplyHandles();
 
   private MessageTypes(AliasTable table) {
     this.table = table;
@@ -89,6 +92,26 @@ public final class MessageTypes {
         type,
         table.entryOf(type).body(),
         new WireReader(value, replies, WireReader.Source.MESSAGE));
+  }
+
+  /**
+   * The type that {@code request} declares for the reply to this address, or else {@code Object}.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public Type replyTypeOf(@Nullable Object request, Alias address) {
+    return handles.replyTypeOf(request, address);
+  }
+
+  /**
+   * Like {@link #decode}, for a reply that another version of the application may have written.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public Object decodeReply(String type, ByteString value, Type declared, ReplyAddresses replies)
+      throws CodecException {
+    var in = new WireReader(value, replies, WireReader.Source.MESSAGE);
+    return TypeCodec.read(type, table.declared(declared).entryOf(type, in).body(), in);
   }
 
   /**
@@ -201,13 +224,10 @@ public final class MessageTypes {
      * Builds the registry. Logs a warning for each reply type that cannot be encoded.
      *
      * @throws IllegalArgumentException if the alias of an unregistered record is ambiguous, because
-     *     it is a variant or reply type of two registered types
+     *     it is a variant of two registered types
      */
     public MessageTypes build() {
-      var replies = new ReplyTypes(registered, added);
-      var table = new AliasTable(replies.withReplyAliases(), added);
-      replies.warnOfUnencodable(table);
-      return new MessageTypes(table);
+      return new MessageTypes(new ReplyTypes(registered, added).buildTable());
     }
   }
 }

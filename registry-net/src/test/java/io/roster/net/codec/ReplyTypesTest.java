@@ -49,14 +49,27 @@ class ReplyTypesTest {
   }
 
   @Test
-  void a_reply_type_of_two_messages_needs_an_explicit_alias() {
-    var builder =
-        MessageTypes.builder().register("shop", Shop.class).register("price", Price.class);
+  void a_reply_type_of_two_messages_is_named_after_the_first() throws CodecException {
+    var types =
+        MessageTypes.builder().register("shop", Shop.class).register("price", Price.class).build();
 
-    assertThatThrownBy(builder::build)
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("Amount: register it explicitly")
-        .hasMessageContaining("[shop, price]");
+    assertThat(types.encode(new Amount(3)).type()).isEqualTo("shop.Amount");
+  }
+
+  @WireName("Amount")
+  record Weight(long grams) {}
+
+  record Both(ReplyTo<Amount> amount, ReplyTo<Weight> weight) {}
+
+  record BothAgain(ReplyTo<Amount> amount, ReplyTo<Weight> weight) {}
+
+  @Test
+  void two_reply_types_of_one_message_need_different_names() {
+    var builder = MessageTypes.builder().register("both", Both.class);
+
+    assertThatThrownBy(builder::build).hasMessageContaining("both.Amount: already registered");
+    assertThatThrownBy(builder.register("again", BothAgain.class)::build)
+        .hasMessageContaining("both.Amount: already registered");
   }
 
   record Page<T>(List<T> items) {}

@@ -20,12 +20,18 @@ public final class WireReader {
   public static final int ELEMENTS_MAX = 1_000_000;
 
   private final CodedInputStream in;
-  private final int size;
+  private final ByteString bytes;
   private final ReplyAddresses replies;
   private int depth;
   private int elements;
   private final Source source;
   private @Nullable Map<Integer, Object> shared;
+  private @Nullable AliasCheck aliasCheck;
+
+  /** Is told of each part that has an alias, before {@code body} reads it. */
+  public interface AliasCheck {
+    void accept(String alias, MessageBody body) throws CodecException;
+  }
 
   public enum Source {
     /** Untrusted input. */
@@ -38,7 +44,7 @@ public final class WireReader {
   public WireReader(ByteString bytes, ReplyAddresses replies, Source source) {
     this.source = source;
     this.in = bytes.newCodedInput();
-    this.size = bytes.size();
+    this.bytes = bytes;
     this.replies = replies;
   }
 
@@ -90,7 +96,22 @@ public final class WireReader {
   /** The unread bytes of the innermost message. */
   public int bytesLeft() {
     int untilLimit = in.getBytesUntilLimit();
-    return untilLimit >= 0 ? untilLimit : size - in.getTotalBytesRead();
+    return untilLimit >= 0 ? untilLimit : bytes.size() - in.getTotalBytesRead();
+  }
+
+  /** Those bytes, which stay unread. */
+  public ByteString peek() {
+    return bytes.substring(in.getTotalBytesRead(), in.getTotalBytesRead() + bytesLeft());
+  }
+
+  public void setAliasCheck(AliasCheck check) {
+    aliasCheck = check;
+  }
+
+  public void onAlias(String alias, MessageBody body) throws CodecException {
+    if (aliasCheck != null) {
+      aliasCheck.accept(alias, body);
+    }
   }
 
   void countElement() throws CodecException {

@@ -81,6 +81,13 @@ public interface LocalCodec<E extends Exception> {
   void checkPacked(Type type, byte[] layouts) throws E;
 
   /**
+   * Checks and decodes a stored reply.
+   *
+   * @param declared see {@code MessageTypes.replyTypeOf}
+   */
+  Object loadReply(Packed reply, Type declared, Function<Alias, ReplyTo<?>> replies) throws E;
+
+  /**
    * A hash of a message without its reply handles, which is the same on every node. It is stored.
    */
   long fingerprint(Object message) throws E;

@@ -97,7 +97,7 @@ public final class ModuleSetup implements ModuleContext {
   private void registerMessagesOf(List<String> aliases, Class<?> messages) {
     if (aliases.size() > 1) {
       throw new IllegalArgumentException(
-          "worker types %s share their messages: expected context.message(ALIAS, %s.class), got: none"
+          "worker types %s share their messages: expected context.message(ALIAS, %s.class), got: none. If one of them is already deployed, ALIAS must be its alias"
               .formatted(aliases, messages.getSimpleName()));
     }
     register(aliases.getFirst(), messages);

@@ -279,8 +279,12 @@ public final class RemoteSignals implements RemoteRouter {
     if (body.isFromClient()) {
       return types.decodeFromClient(new Encoded(body.type(), body.value(), body.replyTo()), system);
     }
-    if (to instanceof Alias alias && gateway.requestBody(alias).orElse(null) instanceof Encoded) {
-      return new Encoded(body.type(), body.value(), body.replyTo());
+    if (to instanceof Alias alias) {
+      Object request = gateway.requestBody(alias).orElse(null);
+      return request instanceof Encoded
+          ? new Encoded(body.type(), body.value(), body.replyTo())
+          : types.decodeReply(
+              body.type(), body.value(), types.replyTypeOf(request, alias), replies);
     }
     return types.decode(body.type(), body.value(), replies);
   }

@@ -86,14 +86,31 @@ public final class MessageLayouts {
 
   /** Throws if {@code body} would misread a value that was stored with these layouts. */
   public void check(String where, MessageBody body, byte[] layouts) throws CodecException {
+    checkEach(where, layouts, alias -> alias.isEmpty() ? body : table.entryOf(alias).body());
+  }
+
+  /** The same for only the parts of {@code stored} that have this alias. */
+  public void checkParts(Packed stored, String alias, MessageBody body) throws CodecException {
+    checkEach(stored.type(), stored.layouts(), other -> other.equals(alias) ? body : null);
+  }
+
+  private interface Bodies {
+    /** Null if the parts with this alias are not checked. */
+    @Nullable MessageBody of(String alias) throws CodecException;
+  }
+
+  private void checkEach(String where, byte[] layouts, Bodies bodies) throws CodecException {
     try {
       for (var in = CodedInputStream.newInstance(layouts); !in.isAtEnd(); ) {
         String alias = in.readStringRequireUtf8();
-        checks
-            .computeIfAbsent(
-                alias.isEmpty() ? body : table.entryOf(alias).body(),
-                it -> new LayoutCheck(alias.isEmpty() ? where : alias, it, REMEDY))
-            .requireReadable(in.readBytes());
+        ByteString layout = in.readBytes();
+        MessageBody body = bodies.of(alias);
+        if (body != null) {
+          checks
+              .computeIfAbsent(
+                  body, it -> new LayoutCheck(alias.isEmpty() ? where : alias, it, REMEDY))
+              .requireReadable(layout);
+        }
       }
     } catch (IOException e) {
       throw new CodecException(Kind.MALFORMED, where + ": the stored layouts are damaged", e);

@@ -80,6 +80,7 @@ public final class AliasTable {
   /** The alias of an array is that of its component with this suffix. */
   private static final String ARRAY = "[]";
 
+  private static final String ANYTHING = "Object";
   private static final int DIMENSIONS_MAX = 8;
 
   private final DynamicCodec dynamic = new DynamicCodec();
@@ -88,12 +89,22 @@ public final class AliasTable {
   private final Map<Class<?>, AliasEntry> byClass = new HashMap<>();
   private final Map<Class<?>, Optional<AliasEntry>> bySubclass = new ConcurrentHashMap<>();
   private final Map<String, AliasEntry> arrays = new ConcurrentHashMap<>();
+  private final Set<String> derived;
+  private final Map<Type, DeclaredReply> replies = new ConcurrentHashMap<>();
 
   /** Stands for the component of an {@code Object[]}. */
-  private final AliasEntry anything = new AliasEntry("Object", Object.class, dynamic);
+  private final AliasEntry anything = new AliasEntry(ANYTHING, Object.class, dynamic);
 
-  public AliasTable(Map<String, Class<?>> registered, Map<Class<?>, Conversion> added) {
+  /**
+   * {@code derived} has the aliases that {@link ReplyTypes} has made. Those that {@code registered}
+   * lacks are written only for a type that has no other.
+   */
+  AliasTable(
+      Map<String, Class<?>> registered,
+      Map<String, Class<?>> derived,
+      Map<Class<?>, Conversion> added) {
     this.added = Map.copyOf(added);
+    this.derived = Set.copyOf(derived.keySet());
     var factory = new CodecFactory(dynamic, this.added, false);
     for (var types : List.of(registered, CAPITALIZED)) {
       types.forEach(
@@ -106,6 +117,12 @@ public final class AliasTable {
           });
     }
     addVariants();
+    derived.forEach(
+        (alias, type) -> {
+          if (!byAlias.containsKey(alias)) {
+            addFurther(new AliasEntry(alias, type, factory.body(type, alias)));
+          }
+        });
     dynamic.complete(this);
   }
 
@@ -153,8 +170,9 @@ public final class AliasTable {
     for (AliasEntry entry : byAlias.values()) {
       if (entry.body() instanceof SealedCodec) {
         for (Class<?> variant : CodecFactory.leaves(entry.type())) {
-          AliasEntry other = byClass.containsKey(variant) ? null : byVariant.put(variant, entry);
-          if (other != null) {
+          AliasEntry other =
+              byClass.containsKey(variant) ? null : byVariant.putIfAbsent(variant, entry);
+          if (other != null && !isDerived(entry.alias())) {
             throw new IllegalArgumentException(
                 "type %s: register it explicitly, because it is a variant of %s"
                     .formatted(variant.getName(), List.of(other.alias(), entry.alias())));
@@ -163,6 +181,34 @@ public final class AliasTable {
       }
     }
     byClass.putAll(byVariant);
+  }
+
+  private void addFurther(AliasEntry entry) {
+    byAlias.put(entry.alias(), entry);
+    byClass.putIfAbsent(entry.type(), entry);
+    if (entry.body() instanceof SealedCodec) {
+      CodecFactory.leaves(entry.type()).forEach(variant -> byClass.putIfAbsent(variant, entry));
+    }
+  }
+
+  boolean isDerived(String alias) {
+    return derived.contains(alias);
+  }
+
+  boolean isConverted(Class<?> type) {
+    return added.containsKey(type);
+  }
+
+  public DeclaredReply declared(Type reply) {
+    DeclaredReply known = replies.get(reply);
+    return known != null
+        ? known
+        : replies.computeIfAbsent(reply, it -> new DeclaredReply(this, ReplyTypes.upperBound(it)));
+  }
+
+  /** Reads what the codec of the raw type has written. See {@link Aliased}. */
+  MessageBody newReplyBody(Type type) {
+    return new CodecFactory(dynamic, added, Aliased::markArguments).body(type, type.getTypeName());
   }
 
   public Set<String> aliases() {
@@ -192,24 +238,31 @@ public final class AliasTable {
     return start.replaceAll("[^ -~]", "?");
   }
 
-  private @Nullable AliasEntry find(String alias) {
+  @Nullable AliasEntry find(String alias) {
     AliasEntry entry = byAlias.get(alias);
     if (entry != null
         || !alias.endsWith(ARRAY)
         || alias.endsWith(ARRAY.repeat(DIMENSIONS_MAX + 1))) {
       return entry;
     }
-    String name = alias.substring(0, alias.length() - ARRAY.length());
-    AliasEntry component = name.equals(anything.alias()) ? anything : find(name);
-    return component == null
-        ? null
-        : arrays.computeIfAbsent(
-            alias,
-            absent -> {
-              var codec = new ArrayCodec(component.type(), component.body());
-              var body = new WrapperCodec(new Shape.Single(codec));
-              return new AliasEntry(alias, component.type().arrayType(), body);
-            });
+    String name = componentOf(alias);
+    AliasEntry component = name.equals(ANYTHING) ? anything : find(name);
+    return component == null ? null : arrays.computeIfAbsent(alias, absent -> arrayOf(component));
+  }
+
+  /** Whether it is the alias of an array whose elements have no aliases of their own. */
+  static boolean isTypedArray(String alias) {
+    return alias.endsWith(ARRAY) && !alias.startsWith(ANYTHING + ARRAY);
+  }
+
+  static String componentOf(String array) {
+    return array.substring(0, array.length() - ARRAY.length());
+  }
+
+  static AliasEntry arrayOf(AliasEntry component) {
+    var codec = new ArrayCodec(component.type(), component.body());
+    var body = new WrapperCodec(new Shape.Single(codec));
+    return new AliasEntry(component.alias() + ARRAY, component.type().arrayType(), body);
   }
 
   public AliasEntry entryOf(Object message) throws CodecException {

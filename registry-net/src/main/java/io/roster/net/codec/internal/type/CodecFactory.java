@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -89,16 +90,26 @@ public final class CodecFactory {
   private final DynamicCodec dynamic;
   private final Map<Class<?>, Conversion> added;
 
-  /**
-   * Whether type arguments are resolved, so that the items of a {@code Page<Item>} need no alias.
-   */
-  private final boolean isGeneric;
+  /** The type as which a generic record or sealed interface is encoded. */
+  private final Function<ParameterizedType, Type> generics;
 
-  /** {@code added} has the codecs that the user has added. */
+  /**
+   * {@code added} has the codecs that the user has added.
+   *
+   * @param isGeneric whether type arguments are resolved, so that the items of a {@code Page<Item>}
+   *     need no alias
+   */
   public CodecFactory(DynamicCodec dynamic, Map<Class<?>, Conversion> added, boolean isGeneric) {
+    this(dynamic, added, type -> isGeneric ? type : type.getRawType());
+  }
+
+  CodecFactory(
+      DynamicCodec dynamic,
+      Map<Class<?>, Conversion> added,
+      Function<ParameterizedType, Type> generics) {
     this.added = added;
     this.dynamic = dynamic;
-    this.isGeneric = isGeneric;
+    this.generics = generics;
   }
 
   /** The codec of {@code type} as a top-level message. {@code where} prefixes error messages. */
@@ -111,9 +122,11 @@ public final class CodecFactory {
 
   private Shape shape(Type type, String where) {
     return switch (type) {
+      case ParameterizedType mark when Aliased.isMark(mark) ->
+          new Shape.Single(dynamic.expecting(Aliased.unmark(mark)));
       case ParameterizedType generic when generic.getRawType() instanceof Class<?> raw ->
           collection(raw, generic.getActualTypeArguments(), where)
-              .orElseGet(() -> new Shape.Single(value(raw, isGeneric ? generic : raw, where)));
+              .orElseGet(() -> new Shape.Single(value(raw, generics.apply(generic), where)));
       case Class<?> raw ->
           collection(raw, new Type[] {Object.class, Object.class}, where)
               .orElseGet(() -> new Shape.Single(value(raw, raw, where)));
@@ -143,6 +156,9 @@ public final class CodecFactory {
 
   /** The class of an {@code Object[]} or a {@code T[]} is known only from its value. */
   private ValueCodec array(Type component, String where) {
+    if (Aliased.isMark(component)) {
+      return dynamic.expecting(TypeToken.of(Aliased.unmark(component)).getRawType().arrayType());
+    }
     Class<?> raw = TypeToken.of(component).getRawType();
     return raw == Object.class ? dynamic : new ArrayCodec(raw, element(component, where));
   }

@@ -3,13 +3,13 @@ package io.roster.net.codec.internal.type;
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.CodecException.Kind;
-import io.roster.net.codec.internal.AliasEntry;
 import io.roster.net.codec.internal.Copier;
 import io.roster.net.codec.internal.MessageBody;
 import io.roster.net.codec.internal.WireReader;
 import io.roster.net.codec.internal.WireWriter;
 import io.roster.net.codec.internal.collection.CollectionClass;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -29,8 +29,18 @@ public final class DynamicCodec implements MessageBody {
 
   private @Nullable AliasTable types;
 
+  /** Null unless it reads a part of a reply whose type is declared. */
+  private @Nullable DeclaredReply declared;
+
   void complete(AliasTable types) {
     this.types = types;
+  }
+
+  DynamicCodec expecting(Type type) {
+    var codec = new DynamicCodec();
+    codec.types = types;
+    codec.declared = types().declared(type);
+    return codec;
   }
 
   private AliasTable types() {
@@ -49,13 +59,17 @@ public final class DynamicCodec implements MessageBody {
 
   @Override
   public Object readBody(WireReader in) throws CodecException, IOException {
-    @Nullable AliasEntry entry = null;
+    @Nullable String alias = null;
     @Nullable Object value = null;
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
       if (tag == ALIAS) {
-        entry = types().entryOf(in.in().readStringRequireUtf8());
-      } else if (tag == VALUE && entry != null) {
-        value = entry.body().read(in);
+        alias = in.in().readStringRequireUtf8();
+      } else if (tag == VALUE && alias != null) {
+        int start = in.begin();
+        var entry = declared == null ? types().entryOf(alias) : declared.entryOf(alias, in);
+        in.onAlias(alias, entry.body());
+        value = entry.body().readBody(in);
+        in.end(start);
       } else {
         in.in().skipField(tag);
       }

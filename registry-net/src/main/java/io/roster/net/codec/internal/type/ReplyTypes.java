@@ -10,6 +10,7 @@ import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +27,9 @@ import org.slf4j.Logger;
 /**
  * Finds the reply types of the registered messages, such as {@code Total} for a {@code
  * ReplyTo<Total>}, and gives them aliases. Not thread-safe.
+ *
+ * <p>A caller of release 7 needs the alias that it derives itself, and others do not: see {@link
+ * DeclaredReply}.
  */
 public final class ReplyTypes {
 
@@ -42,6 +46,7 @@ public final class ReplyTypes {
 
   private final Map<String, Class<?>> registered;
   private final Map<Class<?>, Conversion> added;
+  private final Map<String, Class<?>> derived = new LinkedHashMap<>();
   private final Set<Need> needs = new LinkedHashSet<>();
   private final Map<Class<?>, String> problems = new HashMap<>();
 
@@ -58,11 +63,15 @@ public final class ReplyTypes {
         || MessageLite.class.isAssignableFrom(type);
   }
 
-  /** The registered types, and the reply types that have no alias yet. */
-  public Map<String, Class<?>> withReplyAliases() {
+  /** The registered types and their reply types. Warns of those that cannot be encoded. */
+  public AliasTable buildTable() {
     addAliases(true);
     addAliases(false);
-    return registered;
+    needs.forEach(this::addFurtherAlias);
+    var table = new AliasTable(registered, derived, added);
+    needs.forEach(need -> requireAlias(need, table));
+    warnOfUnencodable(table);
+    return table;
   }
 
   private void addAliases(boolean isDirect) {
@@ -91,19 +100,43 @@ public final class ReplyTypes {
   }
 
   private void addAlias(Class<?> type, List<String> usedBy, boolean isDirect) {
-    if (usedBy.size() > 1) {
-      throw new IllegalArgumentException(
-          "type %s: register it explicitly, because it is a reply type of %s"
-              .formatted(type.getName(), usedBy));
+    if (usedBy.size() > 1 || (!isDirect && variantsOf(type).anyMatch(variants()::contains))) {
+      return; // it gets only further aliases
     }
-    if (!isDirect && variantsOf(type).anyMatch(variants()::contains)) {
-      throw new IllegalArgumentException(
-          "type %s: register it explicitly, because it shares a variant with another type"
-              .formatted(type.getName()));
-    }
-    String alias = usedBy.getFirst() + "." + CodecFactory.wireName(type);
+    String alias = aliasOf(usedBy.getFirst(), type);
     AliasTable.requireFree(registered, alias, type);
     registered.put(alias, type);
+    derived.put(alias, type);
+  }
+
+  /**
+   * Each message gives its reply types an alias, whoever else uses them. So what was stored or sent
+   * with that alias stays readable when another message begins to use the type.
+   */
+  private void addFurtherAlias(Need need) {
+    Class<?> type = need.type();
+    String alias = aliasOf(need.alias(), type);
+    if (isMessage(type)
+        && !added.containsKey(type)
+        && !registered.containsKey(alias)
+        && !derived.containsKey(alias)
+        && isEncodable(type)) {
+      derived.put(alias, type);
+    }
+  }
+
+  /** Another class of the same name may have taken each alias of a shared type. */
+  private void requireAlias(Need need, AliasTable table) {
+    Class<?> type = need.type();
+    if (need.isDirect() && isMessage(type) && !table.hasInstanceOf(type) && isEncodable(type)) {
+      throw new IllegalArgumentException(
+          "alias %s: already registered, got: %s"
+              .formatted(aliasOf(need.alias(), type), type.getName()));
+    }
+  }
+
+  private static String aliasOf(String message, Class<?> reply) {
+    return message + "." + CodecFactory.wireName(reply);
   }
 
   private Set<Class<?>> variants() {
@@ -130,7 +163,7 @@ public final class ReplyTypes {
   }
 
   /** It is no error, because such a reply reaches a caller on the same node. */
-  public void warnOfUnencodable(AliasTable table) {
+  private void warnOfUnencodable(AliasTable table) {
     var warned = new HashSet<List<Type>>();
     for (Need need : needs) {
       if (!table.hasInstanceOf(need.type()) && warned.add(List.of(need.owner(), need.reply()))) {
@@ -222,8 +255,16 @@ public final class ReplyTypes {
     };
   }
 
+  static Type upperBound(Type type) {
+    return switch (type) {
+      case WildcardType wildcard -> upperBound(wildcard.getUpperBounds()[0]);
+      case TypeVariable<?> variable -> upperBound(variable.getBounds()[0]);
+      default -> type;
+    };
+  }
+
   /** The type arguments, or the component of an array of objects. */
-  private static List<Type> arguments(Type type) {
+  static List<Type> arguments(Type type) {
     return switch (type) {
       case ParameterizedType generic -> List.of(generic.getActualTypeArguments());
       case WildcardType wildcard -> arguments(wildcard.getUpperBounds()[0]);

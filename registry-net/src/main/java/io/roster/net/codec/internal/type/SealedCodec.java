@@ -2,6 +2,8 @@ package io.roster.net.codec.internal.type;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.CodecException.Kind;
@@ -103,6 +105,25 @@ public final class SealedCodec implements MessageBody {
           Kind.MALFORMED, "expected a variant of " + type.getSimpleName() + ", got none");
     }
     return value;
+  }
+
+  /** Null unless {@code value} has exactly the form that this class writes. */
+  static @Nullable String variantNameIn(ByteString value) {
+    CodedInputStream in = value.newCodedInput();
+    try {
+      if (in.readTag() != ((NAME << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
+        return null;
+      }
+      String name = in.readString();
+      int tag = in.readTag();
+      return tag == ((VALUE << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED)
+              && in.skipField(tag)
+              && in.isAtEnd()
+          ? name
+          : null;
+    } catch (IOException e) {
+      return null;
+    }
   }
 
   private Variant variant(String name) throws CodecException {

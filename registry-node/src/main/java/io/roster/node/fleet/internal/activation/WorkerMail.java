@@ -369,9 +369,10 @@ final class WorkerMail implements DurableMailbox.Host {
   }
 
   @Override
-  public void replay(Alias to, Packed reply) {
+  public void replay(OnceCall call, Packed reply) {
+    Alias to = call.replyTo().alias();
     try {
-      answer(to, ports.codec().unpack(reply));
+      answer(to, ports.codec().unpackReply(call, reply));
     } catch (CodecException e) {
       answer(
           to,

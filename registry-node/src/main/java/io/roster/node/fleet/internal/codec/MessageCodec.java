@@ -136,6 +136,12 @@ public final class MessageCodec {
     return types.decode(message.type(), UnsafeByteOperations.unsafeWrap(message.value()), replies);
   }
 
+  /** Like {@link #unpack}, for the stored reply to a call that is repeated. */
+  public Object unpackReply(OnceCall call, Packed reply) throws CodecException {
+    Type declared = types.replyTypeOf(call.body(), call.replyTo().alias());
+    return local.loadReply(reply, declared, replies::replyTo);
+  }
+
   /** Why a link would refuse a message: its size, or a fault of encoding that {@code counts}. */
   public Optional<SendResult> refusalOf(
       Object message, int bytesMax, Predicate<CodecException.Kind> counts) {

@@ -7,6 +7,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.MailMessage.Post;
 import io.roster.net.internal.mail.MailMessage.Release;
+import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
 import io.roster.worker.internal.Traits;
 import java.time.Duration;
@@ -115,8 +116,8 @@ final class FakeMailboxHost implements DurableMailbox.Host {
   }
 
   @Override
-  public void replay(Alias to, Packed reply) {
-    answer(to, new String(reply.value(), UTF_8));
+  public void replay(OnceCall call, Packed reply) {
+    answer(call.replyTo().alias(), new String(reply.value(), UTF_8));
   }
 
   @Override
