@@ -40,6 +40,7 @@ public final class ClientAcceptor {
   final Part part;
   final Function<ClientSession, RegistrySession> registry;
   final ClientSearches searches;
+  final CastChecks casts;
   private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> deserted = new CompletableFuture<>();
   private volatile ByteString members = announcement(new Result.Members(List.of()));
@@ -61,6 +62,7 @@ public final class ClientAcceptor {
     this.types = types;
     this.names = names;
     this.part = Part.start(system, "clients");
+    this.casts = new CastChecks(system, types);
     this.searches = new ClientSearches(names, "search@" + system.node().name());
   }
 

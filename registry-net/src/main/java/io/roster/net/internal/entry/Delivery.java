@@ -91,7 +91,7 @@ final class Delivery {
     } else if (message.to() instanceof Recipient.Global(var name)) {
       forwardAfterLookup(name, Optional.empty());
     } else if (message.to() instanceof Recipient.At(var destination)) {
-      forwardInOrder(destination);
+      forwardIfKnown(destination);
     }
   }
 
@@ -99,19 +99,25 @@ final class Delivery {
     WorkerRoute byName = node.names.route(name, message.workerType()).orElse(null);
     route = byName;
     if (byName != null) {
-      // One placeholder for all processes of the worker, because the route keeps the order.
-      var anywhere = Optional.of(Pid.outside(system.node()));
       return message.isCall()
-          ? CompletableFuture.completedFuture(anywhere)
-          : byName.wake(remaining()).thenApply(CallResult::orElseThrow).thenApply(pid -> anywhere);
+          ? CompletableFuture.completedFuture(Optional.of(anywhere()))
+          : byName.wake(remaining()).thenApply(CallResult::orElseThrow).thenApply(Optional::of);
     }
     return node.names.resolve(name, message.workerType(), gone, remaining());
   }
 
+  /** One placeholder for all processes of a worker, because its route keeps the order. */
+  private Pid anywhere() {
+    return Pid.outside(system.node());
+  }
+
+  /** A pending future completes on the thread of another part. Do not forward on that thread. */
+  private Executor after(CompletableFuture<?> future) {
+    return future.isDone() ? Runnable::run : node.part;
+  }
+
   private void forwardAfterLookup(ProcessName name, Optional<Pid> gone) {
     var future = lookUp(name, gone).toCompletableFuture();
-    // A pending lookup completes on the thread of another part. Do not forward on that thread.
-    Executor executor = future.isDone() ? Runnable::run : node.part;
     var unused =
         future.whenCompleteAsync(
             (owner, error) -> {
@@ -123,10 +129,22 @@ final class Delivery {
               } else if (owner.isEmpty()) {
                 fail(new CallFailure.NoSuchName(name));
               } else {
-                forwardInOrder(owner.get());
+                forwardIfKnown(owner.get());
               }
             },
-            executor);
+            after(future));
+  }
+
+  private void forwardIfKnown(Destination owner) {
+    if (message.isCall()) {
+      forwardInOrder(owner);
+      return;
+    }
+    var check = node.casts.refusalOf(message, owner.nodeName(), remaining());
+    Destination to = route == null ? owner : anywhere();
+    var unused =
+        check.thenAcceptAsync(
+            refusal -> refusal.ifPresentOrElse(this::fail, () -> forwardInOrder(to)), after(check));
   }
 
   private void forwardInOrder(Destination to) {
@@ -150,8 +168,6 @@ final class Delivery {
   }
 
   private void send(Destination to) throws CodecException {
-    // The client would get no error if only the owner's node refused the type.
-    node.types.require(message.type());
     var signal = new Signal.Message(body(to, Optional.empty())).withTrace(span.traceparent());
     WorkerRoute byName = route;
     if (byName != null) {

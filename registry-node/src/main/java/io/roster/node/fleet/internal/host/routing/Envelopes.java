@@ -297,7 +297,11 @@ public final class Envelopes {
   private Optional<ShardEnvelope> reread(Address to, Letter cast) {
     Contents contents = cast.contents();
     try {
-      Object body = decode(contents, Optional.empty());
+      // This node may lack the type of a client's message.
+      Object body =
+          contents.isFromClient()
+              ? new Encoded(contents.type(), contents.value(), Optional.empty())
+              : decode(contents, Optional.empty());
       var message =
           Signal.Message.withBudget(body, contents.budgetMillis())
               .withTrace(contents.traceparent());
