@@ -1,8 +1,10 @@
 package io.roster.worker;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.roster.core.process.Startable;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Receives the registrations of a {@link RosterModule}. Use it only during {@code install}. */
@@ -69,4 +71,28 @@ public interface ModuleContext {
    * @throws IllegalArgumentException if a module has provided a {@code type} already
    */
   <T> ModuleContext provide(Class<T> type, T object);
+
+  /**
+   * Reads a section of the node's configuration into a record, and {@linkplain #provide provides}
+   * that record to the node's workers.
+   *
+   * {@snippet :
+   * record ShopSettings(int cartMax, Optional<Duration> timeout) {}
+   *
+   * context.settings("shop", ShopSettings.class); // reads roster.settings.shop.cart-max
+   * }
+   *
+   * <p>Each component needs a value, unless it is an {@code Optional}. A key that no module reads
+   * only causes a warning, so that an older version starts with the configuration of a newer one.
+   *
+   * @param type has components of the types {@code String}, {@code Secret}, {@code int}, {@code
+   *     long}, {@code double}, {@code BigDecimal}, {@code boolean}, {@code Duration}, {@code Path}
+   *     and {@code URI}, enums, or a {@code List} or {@code Optional} of these
+   * @return empty in a client, which has no settings
+   * @throws IllegalArgumentException that lists each missing or wrong value with its key and place
+   */
+  @CanIgnoreReturnValue
+  default <T extends Record> Optional<T> settings(String section, Class<T> type) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support settings");
+  }
 }

@@ -25,6 +25,7 @@ import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
 import io.roster.node.internal.GossipSetup;
+import io.roster.node.internal.SettingsReader;
 import io.roster.node.internal.StoreFile;
 import io.roster.node.internal.VoterDirectory;
 import io.roster.worker.RosterModule;
@@ -173,9 +174,13 @@ record DryRun(NodeOptions options, Preflight preflight) {
     ClassLoader application = Thread.currentThread().getContextClassLoader();
     try (var _ = new ContextLoader(ModulesClassLoader.of(application, jars)).enter()) {
       checkRoutes(modules);
+      var settings = new SettingsReader(options.settings());
       preflight.check(
           Topic.MODULES,
-          () -> checkTypes(ModuleSetup.of(modules, it -> preflight.add(Topic.MODULES, it))));
+          () ->
+              checkTypes(
+                  ModuleSetup.of(modules, settings, it -> preflight.add(Topic.MODULES, it))));
+      settings.warnings().forEach(preflight::warn);
     }
     return modules.stream().map(RosterModule::name).toList();
   }

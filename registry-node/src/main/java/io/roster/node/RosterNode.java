@@ -20,7 +20,6 @@ import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
 import io.roster.net.internal.Unloading;
 import io.roster.net.internal.Waits;
-import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
@@ -44,6 +43,7 @@ import io.roster.node.internal.NameLoss;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.NodeStopper;
+import io.roster.node.internal.SettingsReader;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.StopThread;
 import io.roster.node.locks.Locks;
@@ -246,7 +246,10 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
         var routes = new RouteTable();
         nodeModules().forEach(module -> module.addRoutes(routes));
         NodeOptions versioned = options.withFoundAppVersion(JarVersions.of(modules));
-        node = new NodeStarter(versioned, ModuleSetup.of(modules), routes, stops).start();
+        node =
+            new NodeStarter(
+                    versioned, SettingsReader.install(modules, options.settings()), routes, stops)
+                .start();
         // Before the modules start, because the JVM may shut down meanwhile.
         if (leavesOnShutdown) {
           node.addShutdownHook();
@@ -291,6 +294,21 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
 
   public NodeOptions options() {
     return options;
+  }
+
+  /**
+   * The record that a module of this node has read with {@code ModuleContext.settings}.
+   *
+   * @throws IllegalArgumentException if no module has
+   */
+  public <T extends Record> T settings(Class<T> type) {
+    Object settings = services.ports().provided().get(type);
+    if (settings == null) {
+      throw new IllegalArgumentException(
+          "expected a module that calls context.settings(SECTION, %s.class), got: none"
+              .formatted(type.getSimpleName()));
+    }
+    return type.cast(settings);
   }
 
   /** The processes of this node. */

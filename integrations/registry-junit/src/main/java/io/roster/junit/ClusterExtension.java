@@ -2,6 +2,7 @@ package io.roster.junit;
 
 import static org.junit.platform.commons.support.HierarchyTraversalMode.TOP_DOWN;
 
+import io.roster.node.config.NodeOptions;
 import io.roster.worker.RosterModule;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -63,9 +64,24 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback {
             ? defaultModules(context)
             : Stream.of(annotation.modules()).flatMap(ClusterExtension::modulesOf).toList();
     return TestCluster.start(
-        TestCluster.optionsOf(annotation.nodes(), annotation.quorum()),
+        TestCluster.optionsOf(annotation.nodes(), annotation.quorum()).stream()
+            .map(it -> withSettings(it, annotation.settings()))
+            .toList(),
         TestStore.of(annotation.store()),
         modules.toArray(RosterModule[]::new));
+  }
+
+  private static NodeOptions withSettings(NodeOptions node, String[] settings) {
+    NodeOptions options = node;
+    for (String setting : settings) {
+      String[] parts = setting.split("=", 2);
+      if (parts.length < 2) {
+        throw new ExtensionConfigurationException(
+            "expected a setting such as shop.cart-max=3, got: " + setting);
+      }
+      options = options.withSetting(parts[0].strip(), parts[1].strip());
+    }
+    return options;
   }
 
   /** The contexts of the method, its class and the classes that enclose a nested test. */

@@ -61,4 +61,10 @@ public @interface RosterCluster {
    * {@link java.util.ServiceLoader} finds.
    */
   Class<?>[] modules() default {};
+
+  /**
+   * What the modules of every node read with {@code ModuleContext.settings}, each as {@code
+   * "shop.cart-max=3"}.
+   */
+  String[] settings() default {};
 }

@@ -10,15 +10,16 @@ import io.roster.core.identity.ProcessName;
 import io.roster.junit.TestNode.State;
 import io.roster.junit.internal.SimFolder;
 import io.roster.net.client.RosterClient;
-import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.SettingValues;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeServices;
+import io.roster.node.internal.SettingsReader;
 import io.roster.node.internal.StopThread;
 import io.roster.node.internal.VoterDirectory;
 import io.roster.node.locks.internal.LockHolders;
@@ -84,6 +85,7 @@ public final class TestCluster implements AutoCloseable {
   private final List<RosterModule> modules;
   private final TestStore store;
   private final List<String> voters;
+  private final SettingValues settings;
   private final ClusterLoop loop;
   private final Topology topology;
   private final TestClock clock;
@@ -100,10 +102,10 @@ public final class TestCluster implements AutoCloseable {
 
   private volatile boolean isClosed;
 
-  private TestCluster(
-      List<RosterModule> modules, TestStore store, List<String> voters, Instant now) {
+  private TestCluster(List<RosterModule> modules, TestStore store, NodeOptions first, Instant now) {
     this.store = store;
-    this.voters = voters;
+    this.voters = first.quorumVoters().stream().map(NodeName::value).toList();
+    this.settings = first.settings();
     this.modules = modules;
     loop = new ClusterLoop(!voters.isEmpty());
     topology = new Topology(loop);
@@ -135,7 +137,7 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Starts one node for each of the options. See {@link #addNode(NodeOptions)}. All nodes use the
-   * store of the first.
+   * store of the first, and those of its settings that they do not set themselves.
    */
   public static TestCluster start(List<NodeOptions> nodes, RosterModule... modules) {
     checkArgument(!nodes.isEmpty(), "expected one node or more, got: none");
@@ -153,8 +155,7 @@ public final class TestCluster implements AutoCloseable {
       List<NodeOptions> nodes,
       TestStore store,
       RosterModule... modules) {
-    var voters = nodes.getFirst().quorumVoters().stream().map(NodeName::value).toList();
-    var cluster = new TestCluster(List.of(modules), store, voters, now);
+    var cluster = new TestCluster(List.of(modules), store, nodes.getFirst(), now);
     cluster.incarnations = incarnation;
     try {
       cluster.startNodes(nodes);
@@ -262,8 +263,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Adds a node with the name, roles, weight, limits, quorum and name options of {@code options}.
-   * During a split, it joins the side of the oldest node.
+   * Adds a node with the name, roles, weight, limits, quorum, settings and name options of {@code
+   * options}. During a split, it joins the side of the oldest node.
    */
   public synchronized RosterNode addNode(NodeOptions options) {
     awaitIdle();
@@ -293,7 +294,7 @@ public final class TestCluster implements AutoCloseable {
         options.name());
     VoterDirectory.check(options, Optional.of(diskOf(options.name())));
     usedNames.add(options.name());
-    var setup = ModuleSetup.of(modules);
+    var setup = SettingsReader.install(modules, settings.with(options.settings().all()));
     var node =
         new TestNode(options, ++incarnations, loop, topology, Tracings.detect(setup.provided()));
     try {

@@ -3,11 +3,20 @@ package io.roster.spring;
 import io.roster.net.internal.input.Quantities;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.SettingValues;
+import io.roster.node.config.internal.SettingValues.Given;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
 
 /**
  * Passes properties to the reader of {@code roster node}, so both have the same keys and checks.
@@ -50,10 +59,41 @@ final class NodeProperties {
                     : settings.text(key);
             given.ifPresent(it -> values.put(key, it));
           });
-      return OptionsReader.layered(Path.of(""), Map.of(), values).node();
+      return OptionsReader.layered(Path.of(""), Map.of(), values)
+          .node()
+          .withSettings(ofModules(settings.environment()));
     } catch (IllegalArgumentException e) {
       throw new RosterStartupException(e);
     }
+  }
+
+  /** Placeholders that Spring cannot resolve stay, and are refused only if a module reads them. */
+  private static SettingValues ofModules(Environment environment) {
+    var placeholders = new PropertySourcesPlaceholdersResolver(environment);
+    var found = new LinkedHashMap<String, Given>();
+    for (var source : ConfigurationPropertySources.get(environment)) {
+      if (source instanceof IterableConfigurationPropertySource names) {
+        // A list comes whole from one source.
+        var binder = new Binder(List.of(source), placeholders);
+        for (var name : names.filter(RosterSettings.OF_MODULES::isAncestorOf)) {
+          boolean isItem = name.isNumericIndex(name.getNumberOfElements() - 1);
+          var key = isItem ? name.getParent() : name;
+          ConfigurationProperty property = source.getConfigurationProperty(name);
+          if (property != null && SettingValues.covers(key.toString())) {
+            found.computeIfAbsent(
+                SettingValues.plain(key.toString()),
+                unused ->
+                    new Given(
+                        key.toString(),
+                        isItem
+                            ? binder.bind(key, Bindable.listOf(String.class)).orElseGet(List::of)
+                            : binder.bind(key, Bindable.of(String.class)).orElseGet(() -> ""),
+                        String.valueOf(property.getOrigin())));
+          }
+        }
+      }
+    }
+    return SettingValues.NONE.with(found.values());
   }
 
   /** Spring's YAML reader turns 100.000 into 100.0, and the original text is lost. */

@@ -62,6 +62,9 @@ record RosterSettings(Environment environment) {
           CLOUD_READINESS,
           CLOUD_TTL);
 
+  static final ConfigurationPropertyName OF_MODULES =
+      ConfigurationPropertyName.of("roster.settings");
+
   private static final Logger LOG = Loggers.of(RosterSettings.class);
   private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("roster");
 
@@ -144,6 +147,7 @@ record RosterSettings(Environment environment) {
         for (var name : names.filter(PREFIX::isAncestorOf)) {
           var key = name.isLastElementIndexed() ? name.getParent() : name;
           if (known.stream().map(ConfigurationPropertyName::of).anyMatch(key::equals)
+              || OF_MODULES.isAncestorOf(name)
               || ConfigurationPropertyName.of(CLOUD_METADATA).isAncestorOf(name)) {
             continue;
           }

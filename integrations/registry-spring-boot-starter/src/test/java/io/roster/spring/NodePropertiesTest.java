@@ -14,7 +14,9 @@ import io.roster.net.internal.input.OptionNames;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.internal.SettingsReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +55,45 @@ class NodePropertiesTest {
     assertThat(options.seeds()).map(HostPort::toString).containsExactly("a:1", "b:2");
     assertThat(options.forgetAfter()).isEqualTo(Duration.ofHours(2));
     assertThat(options.roles()).containsExactly("x", "y");
+  }
+
+  record Shop(int cartMax, String banner, List<String> tags) {}
+
+  @Test
+  void a_module_reads_its_settings_from_the_properties_and_variables() {
+    Map<String, Object> file =
+        Map.of(
+            "roster.name", "a",
+            "roster.settings.shop.cartMax", 1,
+            "roster.settings.shop.banner", "from ${roster.name}",
+            "roster.settings.shop.tags[0]", "x,y",
+            "roster.settings.shop.tags[1]", "z",
+            "roster.settings.newer.key", "${NOT_SET}");
+
+    assertThat(shop(read(file, Map.of()))).isEqualTo(new Shop(1, "from a", List.of("x,y", "z")));
+    for (String variable :
+        List.of("ROSTER_SETTINGS_SHOP_CART_MAX", "ROSTER_SETTINGS_SHOP_CARTMAX")) {
+      assertThat(shop(read(file, Map.of(variable, "2", "ROSTER_SETTINGS_SHOP_TAGS", "p,q"))))
+          .isEqualTo(new Shop(2, "from a", List.of("p", "q")));
+    }
+  }
+
+  @Test
+  void a_wrong_setting_has_its_file_and_line_but_not_its_value() throws IOException {
+    String yaml =
+        "roster:\n  name: a\n  settings.shop:\n    cart-max: hunter2\n    banner: ${NOT_SET}";
+    var environment = new StandardEnvironment();
+    new YamlPropertySourceLoader()
+        .load("file", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8), "shop.yaml"))
+        .forEach(environment.getPropertySources()::addLast);
+
+    assertThatThrownBy(() -> shop(NodeProperties.read(new RosterSettings(environment))))
+        .hasMessageContainingAll("shop.cart-max", "shop.yaml] - 4:", "a placeholder for NOT_SET")
+        .hasMessageNotContaining("hunter2");
+  }
+
+  private static Record shop(NodeOptions options) {
+    return new SettingsReader(options.settings()).read("shop", Shop.class).orElseThrow();
   }
 
   @Test

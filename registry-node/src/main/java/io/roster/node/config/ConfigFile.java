@@ -6,8 +6,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.input.UserBytes;
@@ -17,10 +20,11 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -35,6 +39,12 @@ final class ConfigFile {
   private static final Pattern LIKE_COMMENT = Pattern.compile("\\s#");
   private static final Pattern INCLUDE = Pattern.compile("(?m)^([^#\\n]*[{,])?\\s*include\\s");
   private static final Pattern SECRET = Pattern.compile("(?i)secret|token|password");
+  private static final Pattern SETTINGS = Pattern.compile("(?i)^[^#]*\\bsettings\\b");
+
+  /** Problems that quote a key or a variable, but no value. */
+  private static final Pattern HARMLESS =
+      Pattern.compile("is set twice$|Could not resolve substitution|^expected a plain value");
+
   private static final Pattern INDEXED = Pattern.compile("(.*?)(?:\\[(\\d{1,9})]|\\.(\\d{1,9}))");
 
   private final Path file;
@@ -48,11 +58,12 @@ final class ConfigFile {
   }
 
   /**
-   * The values in a file, by the dotted names that it uses. A null is no value.
+   * The values in a file, by the dotted names that it uses. Each knows its file and line. A null is
+   * no value.
    *
    * @param environment for the placeholders of YAML
    */
-  static Map<String, Object> read(Path file, Map<String, String> environment) {
+  static Map<String, ConfigValue> read(Path file, Map<String, String> environment) {
     try {
       return new ConfigFile(file, UserBytes.read(file, BYTES_MAX)).values(environment);
     } catch (IOException e) {
@@ -63,7 +74,7 @@ final class ConfigFile {
     }
   }
 
-  private Map<String, Object> values(Map<String, String> environment) throws IOException {
+  private Map<String, ConfigValue> values(Map<String, String> environment) throws IOException {
     if (hasExtension("properties")) {
       return properties();
     }
@@ -71,10 +82,10 @@ final class ConfigFile {
     if (hasExtension("ya?ml")
         || (LIKE_YAML.matcher(text).find() && !text.stripLeading().startsWith("{"))) {
       return YamlOptions.read(
-          text, environment, (line, problem) -> malformed("YAML", line, problem));
+          text, environment, this::at, (line, problem) -> malformed("YAML", line, problem));
     }
     try {
-      var values = new TreeMap<String, Object>();
+      var values = new TreeMap<String, ConfigValue>();
       flatten("", hoconOrJson().resolve().root(), values);
       return values;
     } catch (ConfigException e) {
@@ -82,6 +93,12 @@ final class ConfigFile {
       String problem = String.valueOf(e.getMessage());
       if (problem.matches("(?s).*Key '\\d+\\w*' may not.*")) {
         problem = "a comma ends a value, so write numbers without one";
+      }
+      String source = origin == null ? null : origin.filename();
+      if (source != null && !source.equals(file.toString()) && !HARMLESS.matcher(problem).find()) {
+        throw new IllegalArgumentException(
+            "expected a valid included file, got: an error in %s, line %s"
+                .formatted(source, Objects.requireNonNull(origin).lineNumber()));
       }
       throw malformed(
           hasExtension("json") ? "strict JSON" : "HOCON",
@@ -95,10 +112,11 @@ final class ConfigFile {
   }
 
   /** Collects {@code seeds[0]} and {@code seeds[1]} in a list, as Spring does. */
-  private Map<String, Object> properties() throws IOException {
+  private Map<String, ConfigValue> properties() throws IOException {
     var properties = new Properties();
     properties.load(new StringReader(text));
-    var values = new TreeMap<String, Object>();
+    var values = new TreeMap<String, ConfigValue>();
+    Map<String, Integer> lines = linesOfProperties();
     var lists = new TreeMap<String, TreeMap<Integer, String>>();
     for (String name : properties.stringPropertyNames()) {
       if (LIKE_COMMENT.matcher(properties.getProperty(name)).find()) {
@@ -113,11 +131,29 @@ final class ConfigFile {
             .computeIfAbsent(item.group(1), _ -> new TreeMap<>())
             .put(index, properties.getProperty(name));
       } else {
-        values.put(name, properties.getProperty(name));
+        values.put(name, at(lines.getOrDefault(name, -1), properties.getProperty(name)));
       }
     }
-    lists.forEach((name, items) -> put(values, name, new ArrayList<>(items.values())));
+    lists.forEach(
+        (name, items) -> put(values, name, at(lines.getOrDefault(name, -1), items.values())));
     return values;
+  }
+
+  /** {@link Properties} tells no lines. This finds the last of each key that has no escapes. */
+  private Map<String, Integer> linesOfProperties() {
+    var lines = new HashMap<String, Integer>();
+    int number = 0;
+    for (String line : text.lines().toList()) {
+      String key = line.stripLeading().split("[\\s=:]", 2)[0];
+      var item = INDEXED.matcher(key);
+      lines.put(item.matches() ? item.group(1) : key, ++number);
+    }
+    return lines;
+  }
+
+  private ConfigValue at(int line, Object value) {
+    return ConfigValueFactory.fromAnyRef(value)
+        .withOrigin(ConfigOriginFactory.newSimple(file.toString()).withLineNumber(line));
   }
 
   /** The library finds included files only if it reads the file itself, which it does as UTF-8. */
@@ -137,7 +173,7 @@ final class ConfigFile {
     return ConfigFactory.parseString(text, options.setOriginDescription(file.toString()));
   }
 
-  private void flatten(String prefix, ConfigObject section, Map<String, Object> values) {
+  private void flatten(String prefix, ConfigObject section, Map<String, ConfigValue> values) {
     section.forEach(
         (name, value) -> {
           if (value instanceof ConfigObject inner) {
@@ -148,7 +184,7 @@ final class ConfigFile {
         });
   }
 
-  private void put(Map<String, Object> values, String name, Object value) {
+  private void put(Map<String, ConfigValue> values, String name, ConfigValue value) {
     if (values.put(name, value) != null) {
       throw new IllegalArgumentException(
           "expected %s once in %s, got: twice".formatted(name, file));
@@ -160,14 +196,20 @@ final class ConfigFile {
     List<String> near = text.lines().limit(Math.max(line, 0)).skip(Math.max(line - 2, 0)).toList();
     boolean isNearSecret =
         near.stream().anyMatch(it -> SECRET.matcher(it.replaceFirst("(?i).*-file\\b", "")).find());
+    // Only a module knows which of its settings are secrets.
+    boolean isAfterSettings =
+        !HARMLESS.matcher(problem).find()
+            && text.lines().limit(Math.max(line, 0)).anyMatch(SETTINGS.asPredicate());
     return new IllegalArgumentException(
         "expected a %s file, got: %s%s: %s"
             .formatted(
                 format,
                 file,
                 line > 0 ? ", line " + line : "",
-                isNearSecret
-                    ? "an error at or after a secret, so it is not quoted here. Put values with"
+                isNearSecret || isAfterSettings
+                    ? "an error at or after a "
+                        + (isNearSecret ? "secret" : "setting")
+                        + ", so it is not quoted here. Put values with"
                         + " punctuation in double quotes, and check the indentation"
                     : StoreUrl.hideIn(problem)));
   }

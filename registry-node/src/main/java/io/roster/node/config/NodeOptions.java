@@ -12,6 +12,7 @@ import io.roster.net.internal.input.Placeholders;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.membership.internal.discovery.SeedName;
 import io.roster.node.config.internal.IpAddresses;
+import io.roster.node.config.internal.SettingValues;
 import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.names.NamesOptions;
 import java.net.Inet4Address;
@@ -80,6 +81,7 @@ public final class NodeOptions {
     int storeConnections = 7;
     List<Path> modules = List.of();
     String appVersion = "";
+    SettingValues settings = SettingValues.NONE;
     int weight = 1;
     SortedSet<String> roles = ImmutableSortedSet.of();
     Duration drainTimeout = Duration.ofSeconds(20);
@@ -428,6 +430,30 @@ public final class NodeOptions {
         : this;
   }
 
+  /**
+   * Sets a value that a module reads with {@code ModuleContext.settings}.
+   *
+   * @param key without {@code roster.settings}, such as {@code shop.cart-max}
+   * @param value as in a configuration file, such as {@code 20s}; a list has commas
+   */
+  public NodeOptions withSetting(String key, String value) {
+    checkArgument(
+        !key.isBlank() && !SettingValues.covers(key),
+        "expected a key without roster.settings, such as shop.cart-max, got: \"%s\"",
+        key);
+    var given = new SettingValues.Given(SettingValues.PREFIX + key, value, "set in Java");
+    return withSettings(values.settings.with(List.of(given)));
+  }
+
+  /**
+   * Replaces all settings.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public NodeOptions withSettings(SettingValues settings) {
+    return with(next -> next.settings = settings);
+  }
+
   /** Sets the node's share of the workers: 1 is normal, 2 twice as many, 0 none. */
   public NodeOptions withWeight(int weight) {
     checkArgument(weight >= 0 && weight <= 100, "expected a weight from 0 to 100, got: %s", weight);
@@ -693,6 +719,15 @@ public final class NodeOptions {
   /** Empty if it is unknown. The options of a running node have the version that it has found. */
   public String appVersion() {
     return values.appVersion;
+  }
+
+  /**
+   * The texts that modules may read.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public SettingValues settings() {
+    return values.settings;
   }
 
   public int weight() {

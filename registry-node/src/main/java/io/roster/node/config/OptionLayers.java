@@ -5,16 +5,24 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.roster.net.internal.input.OptionNames;
 import io.roster.net.internal.input.Quantities;
 import io.roster.node.config.internal.Preflight;
+import io.roster.node.config.internal.SettingValues;
+import io.roster.node.config.internal.SettingValues.Given;
 import io.roster.node.config.internal.StoreUrl;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Merges the defaults, a file, the environment and flags. It checks the keys, not the values. */
 final class OptionLayers {
@@ -30,28 +38,47 @@ final class OptionLayers {
   private final Config reference = OptionsReader.reference();
   private final Set<String> keys = OptionsReader.defaults().keySet();
   private Config merged = reference;
+  private SettingValues settings = SettingValues.NONE;
 
   private OptionLayers() {}
 
   /** Merges a file, or none for the empty path, and then the other sources. */
-  static Config merge(
+  static OptionLayers merge(
       Path file, Map<String, String> environment, Map<String, Object> flags, Preflight preflight) {
     var layers = new OptionLayers();
     if (!file.toString().isEmpty()) {
       layers.addFile(file, environment, preflight);
     }
     layers.addEnvironment(environment);
-    flags.forEach(layers::set);
+    flags.forEach(layers::setFlag);
     layers.addShortSeeds(environment.getOrDefault("ROSTER_SEEDS", ""));
     new OptionNames(layers.keys).warnOfUnknownVariables(environment, layers::hasValue);
-    return layers.merged;
+    return layers;
+  }
+
+  Config options() {
+    return merged;
+  }
+
+  SettingValues settings() {
+    return settings;
   }
 
   private void addFile(Path file, Map<String, String> environment, Preflight preflight) {
     var names = new OptionNames(Sets.union(keys, Set.of(BASE_PORT)));
     var values = new HashMap<String, Object>();
+    var ofModules = new LinkedHashMap<String, Given>();
     for (var entry : ConfigFile.read(file, environment).entrySet()) {
       String name = entry.getKey();
+      if (SettingValues.covers(name)) {
+        Given given = setting(name, entry.getValue(), placeOf(entry.getValue().origin()));
+        Given twin = ofModules.put(SettingValues.plain(name), given);
+        if (twin != null) {
+          preflight.refuse(
+              new BadOption(given.toString(), "one spelling of the key", "also " + twin));
+        }
+        continue;
+      }
       var key = names.find(name);
       if (key.isPresent()) {
         if (values.put(key.get(), entry.getValue()) != null) {
@@ -67,7 +94,7 @@ final class OptionLayers {
                     + ". "
                     + (name.matches(OF_SPRING)
                         ? "Only a Spring application has it."
-                        : names.advice(name))));
+                        : adviceFor(name, names))));
       }
     }
     Object basePort = values.remove(BASE_PORT);
@@ -77,6 +104,46 @@ final class OptionLayers {
           .ifPresent(ports -> ports.forEach(this::set));
     }
     values.forEach(this::set);
+    settings = settings.with(ofModules.values());
+  }
+
+  private static String adviceFor(String unknown, OptionNames names) {
+    boolean mayBeOfModule =
+        unknown.contains("setting")
+            || (!unknown.startsWith("roster")
+                && unknown.contains(".")
+                && names.similar(unknown.replaceFirst("^\\w+", "roster")).isEmpty());
+    return mayBeOfModule
+        ? "The settings of a module go under roster.settings.SECTION."
+        : names.advice(unknown);
+  }
+
+  /** The origin is that of the value, so it can be an included file or a variable. */
+  private static String placeOf(ConfigOrigin origin) {
+    String source = origin.withLineNumber(-1).description();
+    return origin.lineNumber() > 0 ? source + ", line " + origin.lineNumber() : source;
+  }
+
+  private static Given setting(String key, ConfigValue value, String place) {
+    return new Given(key, texts(value), place);
+  }
+
+  /** Numbers keep their spelling. */
+  private static Object texts(ConfigValue value) {
+    return switch (value.valueType()) {
+      case LIST -> ((ConfigList) value).stream().map(OptionLayers::texts).toList();
+      case OBJECT, NULL -> value.valueType();
+      default -> text(value);
+    };
+  }
+
+  private void setFlag(String key, Object value) {
+    if (SettingValues.covers(key)) {
+      var given = setting(key, ConfigValueFactory.fromAnyRef(value), "set in Java");
+      settings = settings.with(List.of(given));
+    } else {
+      set(key, value);
+    }
   }
 
   /** Other jars on the class path can have a {@code reference.conf} too. */
@@ -93,6 +160,13 @@ final class OptionLayers {
   }
 
   private void addEnvironment(Map<String, String> environment) {
+    settings =
+        settings.with(
+            new TreeMap<>(environment)
+                .entrySet().stream()
+                    .filter(it -> SettingValues.covers(it.getKey()))
+                    .map(it -> new Given(it.getKey(), it.getValue(), "the environment"))
+                    .toList());
     for (String key : keys) {
       String variable = OptionNames.variable(key);
       String value = environment.get(variable);

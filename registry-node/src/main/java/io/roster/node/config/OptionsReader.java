@@ -19,6 +19,7 @@ import io.roster.net.internal.input.UserValues;
 import io.roster.net.tls.Certificates;
 import io.roster.node.config.internal.ModulePath;
 import io.roster.node.config.internal.Preflight;
+import io.roster.node.config.internal.SettingValues;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,10 +55,12 @@ public final class OptionsReader {
   private static final Logger LOG = Loggers.of(OptionsReader.class);
 
   private final Config config;
+  private final SettingValues settings;
   private final Preflight preflight;
 
-  private OptionsReader(Config config, Preflight preflight) {
-    this.config = config;
+  private OptionsReader(OptionLayers layers, Preflight preflight) {
+    this.config = layers.options();
+    this.settings = layers.settings();
     this.preflight = preflight;
   }
 
@@ -107,7 +110,7 @@ public final class OptionsReader {
 
   public NodeOptions node() {
     var options = preflight.option(this::named).orElseGet(() -> NodeOptions.loopback("unnamed"));
-    options = options.withSecurity(security());
+    options = options.withSecurity(security()).withSettings(settings);
     for (UnaryOperator<NodeOptions> step : steps()) {
       options = apply(step, options);
     }

@@ -1,5 +1,6 @@
 package io.roster.node.config;
 
+import com.typesafe.config.ConfigValue;
 import java.io.StringReader;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,11 +30,15 @@ final class YamlOptions {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(\\w+)(?::-?([^{}]*))?}");
 
   private final Map<String, String> environment;
+  private final BiFunction<Integer, Object, ConfigValue> located;
   private final BiFunction<Integer, String, RuntimeException> errors;
-  private final Map<String, Object> values = new LinkedHashMap<>();
+  private final Map<String, ConfigValue> values = new LinkedHashMap<>();
 
   private YamlOptions(
-      Map<String, String> environment, BiFunction<Integer, String, RuntimeException> errors) {
+      Map<String, String> environment,
+      BiFunction<Integer, Object, ConfigValue> located,
+      BiFunction<Integer, String, RuntimeException> errors) {
+    this.located = located;
     this.environment = environment;
     this.errors = errors;
   }
@@ -41,13 +46,15 @@ final class YamlOptions {
   /**
    * Strings and lists of strings, by dotted key.
    *
+   * @param located gives a value its line
    * @param errors gets the line of a problem, or 0 if that is unknown
    */
-  static Map<String, Object> read(
+  static Map<String, ConfigValue> read(
       String text,
       Map<String, String> environment,
+      BiFunction<Integer, Object, ConfigValue> located,
       BiFunction<Integer, String, RuntimeException> errors) {
-    var options = new YamlOptions(environment, errors);
+    var options = new YamlOptions(environment, located, errors);
     try {
       for (Node document : new Yaml().composeAll(new StringReader(withPlainSpaces(text)))) {
         if (document instanceof MappingNode section) {
@@ -85,10 +92,12 @@ final class YamlOptions {
     }
   }
 
-  private Object value(Node node) {
-    return node instanceof SequenceNode list
-        ? list.getValue().stream().map(this::text).toList()
-        : text(node);
+  private ConfigValue value(Node node) {
+    return located.apply(
+        node.getStartMark().getLine() + 1,
+        node instanceof SequenceNode list
+            ? list.getValue().stream().map(this::text).toList()
+            : text(node));
   }
 
   private String text(Node node) {

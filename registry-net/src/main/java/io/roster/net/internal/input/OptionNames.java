@@ -23,10 +23,10 @@ public final class OptionNames {
   private static final int LISTED_MAX = 10;
   private static final int FAR = Integer.MAX_VALUE;
 
-  /** The variables of the launcher, the log, other commands and the build. */
+  /** The variables of the launcher, the log, modules, other commands and the build. */
   private static final Pattern OTHER_VARIABLES =
       Pattern.compile(
-          "ROSTER_(ADMIN|AOT|CONNECT|TOKEN|JAVA_OPTS|LOG_LEVEL.*|TRACE|REQUIRE|BASE_IMAGE|USER_FOLDER)");
+          "ROSTER_(ADMIN|AOT|CONNECT|SETTINGS_.+|TOKEN|JAVA_OPTS|LOG_LEVEL.*|TRACE|REQUIRE|BASE_IMAGE|USER_FOLDER)");
 
   /** Kubernetes sets these for each service whose name begins with roster. */
   private static final Pattern SERVICE_VARIABLES =
@@ -103,8 +103,17 @@ public final class OptionNames {
   public List<String> nearest(String name) {
     // The flag of roster.cluster.name is --cluster.
     var words = words(name.replaceFirst("(?i)^roster[._]cluster$", "cluster.name"));
-    var similar = best(key -> spellingCost(String.join("", words), words(key)));
+    var similar = similar(words);
     return similar.isEmpty() ? best(key -> wordCost(words, words(key))) : similar;
+  }
+
+  /** The keys with a similar spelling. */
+  public List<String> similar(String name) {
+    return similar(words(name));
+  }
+
+  private List<String> similar(List<String> words) {
+    return best(key -> spellingCost(String.join("", words), words(key)));
   }
 
   private List<String> best(ToIntFunction<String> cost) {

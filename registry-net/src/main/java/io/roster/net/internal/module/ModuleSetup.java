@@ -1,5 +1,7 @@
 package io.roster.net.internal.module;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.Suppliers;
 import io.roster.core.process.Startable;
 import io.roster.net.codec.MessageTypes;
@@ -17,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,6 +36,8 @@ public final class ModuleSetup implements ModuleContext {
   private final Set<WorkerType<?, ?, ?>> workers = new LinkedHashSet<>();
   private final Set<JobType<?, ?>> jobs = new LinkedHashSet<>();
   private final Map<Class<?>, Object> provided = new HashMap<>();
+  private final Map<Class<?>, String> sectionOf = new HashMap<>();
+  private final Sections sections;
 
   /** Messages wait until all modules have added their codecs. */
   private final List<Message> messages = new ArrayList<>();
@@ -42,9 +47,24 @@ public final class ModuleSetup implements ModuleContext {
 
   private record Message(String module, String alias, Class<?> type) {}
 
+  /** Reads a section of the settings into a record of this type. Empty if there are no settings. */
+  public interface Sections {
+    Optional<Record> read(String section, Class<? extends Record> type);
+  }
+
+  private ModuleSetup(Sections sections) {
+    this.sections = sections;
+  }
+
+  /** For a client, which has no settings. */
   public static ModuleSetup of(List<RosterModule> modules) {
+    return of(modules, (section, type) -> Optional.empty());
+  }
+
+  public static ModuleSetup of(List<RosterModule> modules, Sections sections) {
     return of(
         modules,
+        sections,
         refusal -> {
           throw refusal;
         });
@@ -52,8 +72,8 @@ public final class ModuleSetup implements ModuleContext {
 
   /** Goes on with the other registrations if {@code onRefusal} returns. */
   public static ModuleSetup of(
-      List<RosterModule> modules, Consumer<IllegalArgumentException> onRefusal) {
-    var setup = new ModuleSetup();
+      List<RosterModule> modules, Sections sections, Consumer<IllegalArgumentException> onRefusal) {
+    var setup = new ModuleSetup(sections);
     for (var module : modules) {
       setup.installing = module.name();
       runFor(module.name(), () -> module.install(setup), onRefusal);
@@ -151,9 +171,25 @@ public final class ModuleSetup implements ModuleContext {
   @Override
   public <T> ModuleContext provide(Class<T> type, T object) {
     if (provided.putIfAbsent(type, object) != null) {
-      throw new IllegalArgumentException(type.getName() + ": already provided, got: " + object);
+      // Without the object, whose text may have a password.
+      throw new IllegalArgumentException(type.getName() + ": already provided, got: a second one");
     }
     return this;
+  }
+
+  @Override
+  public <T extends Record> Optional<T> settings(String section, Class<T> type) {
+    String first = sectionOf.computeIfAbsent(type, unused -> section);
+    checkArgument(
+        first.equals(section),
+        "expected one section for %s, because workers find it by its class, got: %s and %s",
+        type.getName(),
+        first,
+        section);
+    if (!provided.containsKey(type)) {
+      sections.read(section, type).ifPresent(it -> provided.put(type, it));
+    }
+    return Optional.ofNullable(type.cast(provided.get(type)));
   }
 
   public Exports exports() {

@@ -38,6 +38,7 @@ public final class Preflight {
 
   private final boolean isDryRun;
   private final List<Problem> problems = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final SequencedSet<String> unchecked = new LinkedHashSet<>();
 
   private Preflight(boolean isDryRun) {
@@ -100,6 +101,15 @@ public final class Preflight {
   /** Notes what only a start can find out. */
   public void skip(String what) {
     unchecked.add(what);
+  }
+
+  /** Notes what a start would accept, although it may be a mistake. */
+  public void warn(String what) {
+    warnings.add(what);
+  }
+
+  public List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   public List<Problem> problems() {

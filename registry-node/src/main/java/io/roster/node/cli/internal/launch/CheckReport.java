@@ -18,6 +18,7 @@ import java.util.function.Function;
  *
  * @param node of no use if the name or the configuration file is a problem
  * @param exitCode that of a start that is refused for these problems, or zero
+ * @param warnings what a start would accept, although it may be a mistake
  * @param unchecked what only a start can find out
  */
 record CheckReport(
@@ -27,6 +28,7 @@ record CheckReport(
     List<String> voters,
     List<String> modules,
     List<Problem> problems,
+    List<String> warnings,
     List<String> unchecked) {
 
   record Problem(String topic, String message) {
@@ -67,6 +69,7 @@ record CheckReport(
         options.stream().flatMap(it -> it.quorumVoters().stream()).map(NodeName::value).toList(),
         modules,
         preflight.problems().stream().map(it -> Problem.of(it, rewording)).toList(),
+        preflight.warnings(),
         preflight.unchecked());
   }
 
@@ -75,6 +78,10 @@ record CheckReport(
     var lines = new ArrayList<String>();
     lines.add("not checked:");
     unchecked.forEach(it -> lines.add("  - " + it));
+    if (!warnings.isEmpty()) {
+      lines.add("warnings:");
+      warnings.forEach(it -> lines.add("  - " + it));
+    }
     if (ok) {
       lines.add("node " + node + ": found nothing that a start would refuse");
       lines.add("  voters: " + describeVoters());

@@ -100,6 +100,15 @@ class NodeCheckIT {
     }
   }
 
+  public static final class Configured implements RosterModule {
+    record Limits(int cartMax) {}
+
+    @Override
+    public void install(ModuleContext context) {
+      context.settings("shop", Limits.class);
+    }
+  }
+
   public static final class TakenRoute implements NodeModule {
     @Override
     public void addRoutes(AdminRoutes routes) {
@@ -134,6 +143,8 @@ class NodeCheckIT {
           modules = "@/Stored.jar", store = ""   | 1 | expected a store for worker type idle
           modules = "@/Throwing.jar"             | 1 | failed to install: no rooms today
           modules = "@/TakenRoute.jar"           | 1 | a path that is not taken
+          modules = "@/Configured.jar"           | 1 | setting roster.settings.shop.cart-max: expected
+          modules = "@/Configured.jar", settings.shop.cart-max = x | 1 | node.conf, line 3): expected
           """)
   void the_check_and_a_start_refuse_the_same(String option, int exitCode, String message)
       throws IOException {
@@ -231,6 +242,22 @@ class NodeCheckIT {
   }
 
   @Test
+  void a_setting_that_no_module_reads_is_a_warning_and_the_node_starts() throws Exception {
+    Path config =
+        config("modules = \"@/Configured.jar\", settings.shop { cart-max = 3, key = hunter2 }");
+
+    CheckReport report = check(config);
+
+    assertThat(report.ok()).isTrue();
+    assertThat(report.text())
+        .containsSubsequence("warnings:", "roster.settings.shop.key", "node.conf, line 3")
+        .doesNotContain("hunter2");
+    try (var node = RosterNode.builder(options(config)).withModulesFound().start()) {
+      assertThat(node.settings(Configured.Limits.class).cartMax()).isEqualTo(3);
+    }
+  }
+
+  @Test
   void a_voter_needs_a_data_directory() throws IOException {
     assertRefused(config("quorum.voters = \"a,b,c\""), "--data-dir");
   }
@@ -308,6 +335,7 @@ class NodeCheckIT {
             BadState.class,
             Stored.class,
             Throwing.class,
+            Configured.class,
             TakenRoute.class,
             NeverStarted.class)) {
       Path jar = folder.resolve(type.getSimpleName() + ".jar");
