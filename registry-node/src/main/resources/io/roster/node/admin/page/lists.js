@@ -12,7 +12,7 @@ const DEAD = 'Dead letters';
 const LISTS = {
   Workers: ['', 'name', 'type', 'node', 'state'],
   [STORED]: ['workers', 'name', 'type', 'node', 'status', 'lastFailure:last failure'],
-  Members: ['members', 'name', 'state', 'appVersion:app version', 'linked', 'inArbiter:in Hazelcast', 'weight', 'gossip:address', 'incarnation'],
+  Members: ['members', 'name', 'state', 'appVersion:app version', 'linked', 'inArbiter:in Hazelcast', 'weight', 'gossip:address'],
   Checks: ['doctor', 'name:check', 'ok', 'detail'],
   [NAMES]: ['names', 'name', 'holder', 'holderNode:node', 'holderAddress:address', 'epoch', 'metadata'],
   Moves: ['moves', 'name:worker', 'from', 'to', 'phase', 'tookMs:took ms'],
