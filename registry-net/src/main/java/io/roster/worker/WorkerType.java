@@ -414,7 +414,8 @@ public final class WorkerType<S, M, A> implements RosterModule {
 
   /**
    * Sets the version that is stored with each state. A node refuses a state of a later version, and
-   * one of an earlier version without a {@linkplain #withMigration migration}. Default: 1.
+   * one of an earlier version without a {@linkplain #withMigration migration}. Workers that have
+   * run on a node stay on nodes with at least its version, while there are any. Default: 1.
    */
   public WorkerType<S, M, A> withVersion(int version) {
     checkArgument(

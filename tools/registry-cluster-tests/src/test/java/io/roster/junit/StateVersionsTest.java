@@ -5,6 +5,7 @@ import static io.roster.junit.Scripted.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
@@ -19,8 +20,13 @@ import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A state that other code has stored is converted or refused, and never misread. */
 class StateVersionsTest {
@@ -55,6 +61,8 @@ class StateVersionsTest {
       CITY.withStoredForm(Inserted.class, city -> new Inserted("Ada", "", city), Inserted::city);
   private static final WorkerType<String, Get, String> MIGRATED =
       INSERTED.withVersion(2).withMigration(1, Person.class, Person::city);
+
+  private static final Duration MOVES = Duration.ofSeconds(10);
 
   private volatile WorkerType<String, Get, String> code = FIRST;
 
@@ -110,6 +118,40 @@ class StateVersionsTest {
 
       assertRefused(cluster, "only newer code can read");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEFAULT, ''", "VOTERS, sqlite"})
+  void a_later_version_stays_on_the_nodes_that_read_it(Mode mode, String store) {
+    RosterModule module = context -> context.worker(code);
+    try (var cluster = mode.start(3, store, module)) {
+      Map<String, String> before = placesAfterCalls(cluster);
+      code = MIGRATED;
+      var _ = cluster.addNode("d");
+      cluster.advance(MOVES);
+      Map<String, String> withCanary = placesAfterCalls(cluster);
+      Set<String> converted = Maps.filterValues(withCanary, "d"::equals).keySet();
+      assertThat(converted).hasSizeBetween(1, before.size() / 2);
+
+      var _ = cluster.addNode("e");
+      code = FIRST;
+      var _ = cluster.addNode("f");
+      cluster.advance(MOVES);
+      assertThat(Maps.filterKeys(placesAfterCalls(cluster), converted::contains).values())
+          .isSubsetOf("d", "e");
+
+      cluster.kill("d");
+      cluster.advance(MOVES);
+      assertThat(Maps.filterKeys(placesAfterCalls(cluster), converted::contains).values())
+          .containsOnly("e");
+    }
+  }
+
+  private Map<String, String> placesAfterCalls(TestCluster cluster) {
+    List<String> ids = IntStream.range(0, 40).mapToObj(Integer::toString).toList();
+    ids.forEach(id -> cluster.worker(FIRST, id).call(Get::new, TIMEOUT).orElseThrow());
+    cluster.settle();
+    return Maps.toMap(ids, id -> cluster.nodeOf(FIRST, id));
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
@@ -181,7 +184,10 @@ final class ShardAssembly {
   void announceTypes() {
     Set<String> runnable = types.runnable();
     node.setTypes(
-        new ShardMessage.Types(runnable, Set.copyOf(Sets.filter(runnable, types::isExclusive))));
+        new ShardMessage.Types(
+            runnable,
+            Set.copyOf(Sets.filter(runnable, types::isExclusive)),
+            Maps.toMap(runnable, it -> requireNonNull(types.get(it)).traits().version())));
   }
 
   private StoreHost newStoreHost() {

@@ -153,6 +153,11 @@ record ShardHost(ShardAssembly base, Supplier<DeliveryAssembly> delivery)
   }
 
   @Override
+  public void onNewerState(ShardId shard, int version) {
+    base.loop.execute(() -> base.node.onNewerState(shard, version));
+  }
+
+  @Override
   public boolean sendMarker(Ownership ownership) {
     return send(ownership.owner().orElseThrow(), new ShardTraffic.Marker(ownership, false))
         instanceof Sent.Queued;

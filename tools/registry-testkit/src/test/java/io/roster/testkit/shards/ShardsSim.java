@@ -126,6 +126,9 @@ final class ShardsSim {
   /** Whether the disks of all nodes are blocked. */
   boolean areDisksBlocked;
 
+  /** The version of the states in the code of the nodes that start from now on: 1 or 2. */
+  int version = 1;
+
   int outages;
   int flakiness;
 

@@ -65,15 +65,15 @@ final class SimProcess implements ProcessPort, CallerPort {
     this.activation = activation;
     this.pid = pid;
     world = node.world;
-    WorkerType<?, ?, ?> type = typeOf(activation, world);
+    WorkerType<?, ?, ?> type = typeOf(activation, world, node.version);
     output = new HeldOutput(type.durability().holdsAnswers());
     loop = new WorkerLoop<>(activation, type, node.ports, this, held, output);
     handlers = loop.handlers;
   }
 
-  private static WorkerType<?, ?, ?> typeOf(Activation activation, ShardsSim world) {
+  private static WorkerType<?, ?, ?> typeOf(Activation activation, ShardsSim world, int version) {
     return world.bank == null || activation.isDeclared()
-        ? SimWorker.type(activation.isDeclared(), world.plan)
+        ? SimWorker.type(activation.isDeclared(), world.plan, version)
         : world.bank.type;
   }
 
@@ -168,7 +168,9 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   @Override
   public void exit(ExitReason reason, @Nullable Throwable thrown) {
-    if (thrown != null) {
+    if (thrown != null && thrown.toString().contains(SimShardNode.UNREADABLE)) {
+      node.delayStart(activation.name());
+    } else if (thrown != null) {
       throw new AssertionError(thrown);
     }
     world.simulation.note(

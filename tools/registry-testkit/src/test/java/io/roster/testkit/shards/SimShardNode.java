@@ -1,5 +1,6 @@
 package io.roster.testkit.shards;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -37,6 +38,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,6 +51,8 @@ import java.util.function.Consumer;
 
 /** One incarnation of a node: the real router and {@link ShardNode}, on simulated links. */
 final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.Gossip {
+
+  static final String UNREADABLE = "only newer code can read";
 
   private static final Object CONTROL = "control";
   private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("none", 1);
@@ -64,6 +68,7 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
 
   final ShardsSim world;
   final NodeId id;
+  final int version;
   final Router router;
   final ActivationPorts ports = new SimPorts(this).all();
   final Directory directory = new Directory();
@@ -88,11 +93,15 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
   boolean isRefused;
   boolean hidesTypes;
 
+  /** Like a node of release 7. Set it before the node's first step. */
+  boolean ignoresVersions;
+
   private final SimStore store;
   private final WorkingSide workingSide;
   private final Optional<SimMemory> memory;
   private final long clockSkewMicros;
   private final Queue<Runnable> held = new ArrayDeque<>();
+  private final Set<ProcessName> delayed = new HashSet<>();
   private int pauses;
   private boolean wasStoreAway;
   private long serials;
@@ -101,6 +110,7 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
   SimShardNode(ShardsSim world, NodeId id) {
     this.world = world;
     this.id = id;
+    version = world.version;
     database = world.database;
     clockSkewMicros = world.random.nextLong(60_000_000);
     store = new SimStore(world, this);
@@ -114,7 +124,11 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
     execute(
         () -> {
           node.onUp(describe());
-          node.setTypes(new ShardMessage.Types(types, world.plan.isExclusive() ? types : Set.of()));
+          node.setTypes(
+              new ShardMessage.Types(
+                  types,
+                  world.plan.isExclusive() ? types : Set.of(),
+                  ignoresVersions ? Map.of() : Maps.toMap(types, _ -> version)));
           workingSide.admit();
         });
   }
@@ -263,9 +277,18 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
         message instanceof ShardMessage.Forwarded(Ownership ownership)
             ? ownership.shard()
             : CONTROL;
-    return send(to, lane, peer -> peer.execute(() -> peer.node.onMessage(id, message)))
+    return send(to, lane, peer -> peer.execute(() -> peer.receive(id, message)))
         ? new Sent.Queued()
         : new Sent.NotConnected();
+  }
+
+  private void receive(NodeId from, ShardMessage message) {
+    switch (message) {
+      case ShardMessage.Versions _ when ignoresVersions -> {}
+      case ShardMessage.Types(var aliases, var exclusive, _) when ignoresVersions ->
+          node.onMessage(from, new ShardMessage.Types(aliases, exclusive, Map.of()));
+      default -> node.onMessage(from, message);
+    }
   }
 
   @Override
@@ -363,9 +386,15 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
     return process.loop;
   }
 
+  /** A worker whose state this node cannot read does not start again at once. */
+  void delayStart(ProcessName worker) {
+    delayed.add(worker);
+    world.simulation.after(Duration.ofSeconds(1), () -> delayed.remove(worker));
+  }
+
   @Override
   public Optional<String> refusal(ProcessName worker) {
-    return Optional.empty();
+    return Optional.of(UNREADABLE).filter(_ -> delayed.contains(worker));
   }
 
   @Override
@@ -381,6 +410,13 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
   @Override
   public void onChanged(Shard shard) {
     execute(() -> node.onChanged(shard));
+  }
+
+  @Override
+  public void onNewerState(ShardId shard, int stored) {
+    if (!ignoresVersions) {
+      execute(() -> node.onNewerState(shard, stored));
+    }
   }
 
   @Override

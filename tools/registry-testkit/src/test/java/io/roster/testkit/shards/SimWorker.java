@@ -30,16 +30,25 @@ record SimWorker(SimProcess process) implements Worker<String, SimEnvelope> {
       TYPES.stream()
           .map(it -> it.withDurability(new Durability.Interval(Duration.ofMillis(300))))
           .toList();
+  private static final WorkerType<String, SimEnvelope, String> READER =
+      secondVersionOf(TYPES.getFirst());
 
-  static WorkerType<String, SimEnvelope, String> type(boolean isDeclared, ShardsSim.Plan plan) {
+  static WorkerType<String, SimEnvelope, String> type(
+      boolean isDeclared, ShardsSim.Plan plan, int version) {
     var mergeable = plan.holdsAnswers() ? TYPES : PERIODIC;
-    return (plan.isExclusive() ? EXCLUSIVE : mergeable).get(isDeclared ? 0 : 1);
+    var first = (plan.isExclusive() ? EXCLUSIVE : mergeable).get(isDeclared ? 0 : 1);
+    return version == 1 ? first : secondVersionOf(first);
+  }
+
+  private static WorkerType<String, SimEnvelope, String> secondVersionOf(
+      WorkerType<String, SimEnvelope, String> first) {
+    return first.withVersion(2).withMigration(1, String.class, entries -> entries);
   }
 
   static String entriesOf(ByteString row) {
     try {
       return SimPorts.CODEC.decodeState(
-          TYPES.getFirst(), StateSnapshot.of(RowBytes.decode(row)).orElseThrow());
+          READER, StateSnapshot.of(RowBytes.decode(row)).orElseThrow());
     } catch (CodecException e) {
       throw new AssertionError(e);
     }

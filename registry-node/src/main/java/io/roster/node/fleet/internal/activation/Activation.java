@@ -468,6 +468,13 @@ public final class Activation {
     }
   }
 
+  /** Only newer code can read the loaded state. */
+  void onNewerState(int version) {
+    synchronized (shard) {
+      shard.onNewerState(version);
+    }
+  }
+
   /** The process has decoded the loaded row, so the first write can be a patch. */
   void onDecoded(RowSnapshot loaded) {
     synchronized (shard) {

@@ -50,6 +50,9 @@ public interface ShardPort {
   /** Stores the unsaved state of a worker, for the next owner to merge. */
   void keep(Kept state);
 
+  /** A stored state has a higher version than this node's code. */
+  void onNewerState(int version);
+
   void onAdvanced(Activation worker, boolean isAtRest);
 
   /** Passes the envelopes to the worker's next activation, or returns them to be given back. */

@@ -127,7 +127,11 @@ final class Starter<S> {
       return new Outcome.Spent();
     }
     try {
-      server.revertTo(bytes.flatMap(row::load).orElse(null));
+      StateSnapshot state = bytes.flatMap(row::load).orElse(null);
+      if (state != null && state.version(type) > type.traits().version()) {
+        activation.onNewerState(state.version(type));
+      }
+      server.revertTo(state);
     } catch (IllegalArgumentException e) {
       return fail(new ExitReason.Crashed(e.toString()), String.valueOf(e.getMessage()));
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,12 @@ public final class Directory {
 
   private long lastTerm;
   private long declarations;
+  private Consumer<ShardId> watcher = _ -> {};
+
+  /** Tells the one watcher of each ownership that is put or removed, after the change. */
+  void watch(Consumer<ShardId> onChanged) {
+    watcher = onChanged;
+  }
 
   public Optional<Ownership> find(ShardId shard) {
     return Optional.ofNullable(ownerships.get(shard));
@@ -130,6 +137,7 @@ public final class Directory {
     if (touched != null) {
       touched.add(shard);
     }
+    watcher.accept(shard);
   }
 
   boolean isReading() {
@@ -156,6 +164,7 @@ public final class Directory {
     }
     missing.removeAll(newer);
     missing.forEach(ownerships::remove);
+    missing.forEach(watcher);
     changed.addAll(missing);
     return changed;
   }

@@ -1,26 +1,37 @@
 package io.roster.node.fleet.internal.shard;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Where shards should run. Confined to its node's thread, except for {@link #place}. */
+/**
+ * Where shards should run: on the ring of the nodes whose code is new enough for the shard's
+ * states, or else on that of the nodes with the newest code. Confined to its node's thread, except
+ * for {@link #place}.
+ */
 public final class Placement {
 
   /** What gossip says about a node that is up. */
   public record Node(NodeId id, int weight, boolean isLeaving, boolean isSuspect) {}
 
-  private static final ShardMessage.Types NO_TYPES = new ShardMessage.Types(Set.of(), Set.of());
+  private static final ShardMessage.Types NO_TYPES =
+      new ShardMessage.Types(Set.of(), Set.of(), Map.of());
 
   private final NodeId self;
   private final int shardsPerType;
@@ -37,7 +48,11 @@ public final class Placement {
 
   private record Candidates(Map<NodeName, Node> nodes, Ring ring) {}
 
-  private volatile Map<String, Candidates> byType = Map.of();
+  /** For version 1 and each node's version of a type: the nodes with at least that version. */
+  private volatile Map<String, NavigableMap<Integer, Candidates>> byType = Map.of();
+
+  /** The shards whose states may have a version above 1. See {@link ShardVersions}. */
+  private final Map<ShardId, Integer> versions = new ConcurrentHashMap<>();
 
   public Placement(NodeId self, int shardsPerType, Function<Map<NodeName, Integer>, Ring> ringOf) {
     this.self = self;
@@ -61,10 +76,13 @@ public final class Placement {
 
   /** Empty if no node can run the shard. */
   public Optional<NodeId> place(String type, ShardId shard) {
-    Candidates candidates = byType.get(type);
-    return candidates == null
-        ? Optional.empty()
-        : candidates.ring.owner(shard.key()).map(candidates.nodes::get).map(Node::id);
+    NavigableMap<Integer, Candidates> rings = byType.get(type);
+    if (rings == null) {
+      return Optional.empty();
+    }
+    Candidates readers =
+        requireNonNullElse(rings.ceilingEntry(versionOf(shard)), rings.lastEntry()).getValue();
+    return readers.ring.owner(shard.key()).map(readers.nodes::get).map(Node::id);
   }
 
   /** The types that some node can run. Thread-safe. */
@@ -85,12 +103,50 @@ public final class Placement {
     return !exclusive.isEmpty();
   }
 
-  /** The nodes on the ring of a type. */
+  /** The nodes on the rings of a type. */
   public List<NodeId> nodesOf(String type) {
-    Candidates candidates = byType.get(type);
-    return candidates == null
-        ? List.of()
-        : candidates.nodes.values().stream().map(Node::id).toList();
+    return nodesByRing(type).flatMap(it -> it.values().stream()).map(Node::id).distinct().toList();
+  }
+
+  /** Whether the place of a shard of this type depends on the shard's version. */
+  boolean isMixed(String type) {
+    return nodesByRing(type).distinct().count() > 1;
+  }
+
+  private Stream<Map<NodeName, Node>> nodesByRing(String type) {
+    NavigableMap<Integer, Candidates> rings = byType.get(type);
+    return rings == null ? Stream.empty() : rings.values().stream().map(Candidates::nodes);
+  }
+
+  /** The highest version that the states in a shard may have. Thread-safe. */
+  int versionOf(ShardId shard) {
+    return versions.getOrDefault(shard, 1);
+  }
+
+  /** Returns whether the shard had a lower one. */
+  boolean raiseVersion(ShardId shard, int version) {
+    boolean isHigher = version > versionOf(shard);
+    if (isHigher) {
+      versions.put(shard, version);
+    }
+    return isHigher;
+  }
+
+  /** Whether any node or shard has a version above 1. */
+  boolean hasVersions() {
+    return !versions.isEmpty()
+        || types.values().stream()
+            .flatMap(it -> it.versions().values().stream())
+            .anyMatch(version -> version > 1);
+  }
+
+  void forgetVersion(ShardId shard) {
+    versions.remove(shard);
+  }
+
+  /** The version of a node's code for a type; 1 if it has not said, like a node of release 7. */
+  int versionOn(NodeId node, String type) {
+    return announced(node).versions().getOrDefault(type, 1);
   }
 
   /** Also true for a node that is leaving. Thread-safe. */
@@ -161,7 +217,7 @@ public final class Placement {
     return update();
   }
 
-  /** These nodes are on the rings only of the types that no other node can run. */
+  /** These nodes are on the rings only of the types and versions that no other node can run. */
   boolean onAside(Set<NodeName> sick) {
     aside = sick;
     return update();
@@ -181,19 +237,37 @@ public final class Placement {
         }
       }
     }
-    for (var among : able.values()) {
-      if (!aside.containsAll(among.keySet())) {
-        among.keySet().removeAll(aside);
-      }
-    }
-    if (able.equals(Maps.transformValues(byType, Candidates::nodes))) {
+    var readers = new HashMap<>(Maps.transformEntries(able, this::byVersion));
+    if (readers.equals(
+        Maps.transformValues(byType, it -> Maps.transformValues(it, Candidates::nodes)))) {
       return false;
     }
     var rings = new HashMap<Map<NodeName, Node>, Candidates>();
-    var next = new HashMap<String, Candidates>();
-    able.forEach((type, among) -> next.put(type, rings.computeIfAbsent(among, this::candidates)));
+    var next = new HashMap<String, NavigableMap<Integer, Candidates>>();
+    readers.forEach(
+        (type, byVersion) ->
+            next.put(
+                type,
+                new TreeMap<>(
+                    Maps.transformValues(
+                        byVersion, among -> rings.computeIfAbsent(among, this::candidates)))));
     byType = next;
     return true;
+  }
+
+  private Map<Integer, Map<NodeName, Node>> byVersion(String type, Map<NodeName, Node> able) {
+    var known = new HashSet<>(Set.of(1));
+    able.values().forEach(node -> known.add(versionOn(node.id, type)));
+    return Maps.toMap(
+        known,
+        version -> {
+          var among = new HashMap<>(able);
+          among.values().removeIf(node -> versionOn(node.id, type) < version);
+          if (!aside.containsAll(among.keySet())) {
+            among.keySet().removeAll(aside);
+          }
+          return among;
+        });
   }
 
   private Candidates candidates(Map<NodeName, Node> among) {

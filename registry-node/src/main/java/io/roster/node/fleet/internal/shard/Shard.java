@@ -12,6 +12,7 @@ import io.roster.node.fleet.internal.activation.ShardPort;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Ownership;
+import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -54,6 +55,9 @@ public final class Shard implements ShardPort {
 
     /** Calls {@link ShardNode#onChanged} on that node's thread. */
     void onChanged(Shard shard);
+
+    /** Calls {@link ShardNode#onNewerState} on that node's thread. */
+    void onNewerState(ShardId shard, int version);
   }
 
   /** The life of a shard on one node. */
@@ -312,6 +316,11 @@ public final class Shard implements ShardPort {
   @Override
   public void keep(Kept state) {
     host.keep(ownership, state);
+  }
+
+  @Override
+  public void onNewerState(int version) {
+    host.onNewerState(ownership.shard(), version);
   }
 
   @Override

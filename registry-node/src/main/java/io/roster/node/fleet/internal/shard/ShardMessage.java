@@ -3,7 +3,9 @@ package io.roster.node.fleet.internal.shard;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.store.Ownership;
+import io.roster.node.fleet.internal.store.ShardId;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** What the {@link ShardNode}s of a cluster tell each other. A link may lose any of it. */
@@ -11,8 +13,16 @@ public sealed interface ShardMessage extends ShardTraffic {
 
   record OfSide(SideMessage message) implements ShardMessage {}
 
-  /** The types that the sender can run, and those of them that are exclusive. */
-  record Types(Set<String> aliases, Set<String> exclusive) implements ShardMessage {}
+  /**
+   * The types that the sender can run, and those of them that are exclusive.
+   *
+   * @param versions the version of each type's states; empty from a node of release 7
+   */
+  record Types(Set<String> aliases, Set<String> exclusive, Map<String, Integer> versions)
+      implements ShardMessage {}
+
+  /** The highest version that the states in each of these shards may have. */
+  record Versions(Map<ShardId, Integer> shards) implements ShardMessage {}
 
   /** The sender takes envelopes under these ownerships. */
   record Owns(List<Ownership> ownerships) implements ShardMessage {}

@@ -36,6 +36,7 @@ public final class ShardNode implements WorkingSide.Host {
   private final ShardLifecycle lifecycle;
   private final Handovers handovers;
   private final ShardBalancer balancer;
+  private final ShardVersions versions;
   private final StoreQueue requests;
 
   /** Many of these must not delay an opening. */
@@ -64,6 +65,8 @@ public final class ShardNode implements WorkingSide.Host {
         new ShardLifecycle(placement, shards, directory, sync, requests, host, this::handovers);
     handovers = new Handovers(placement, shards, sync, lifecycle, host);
     balancer = new ShardBalancer(placement, directory, shards, sync, lifecycle, handovers, host);
+    versions = new ShardVersions(placement, directory, sync, lifecycle, host);
+    directory.watch(versions::onOwnership);
     // The messages of a node that is joining wait, even without a quorum.
     router.refuseWhile(shard -> cutOff(shard).filter(_ -> !router.isPaused()));
   }
@@ -95,6 +98,12 @@ public final class ShardNode implements WorkingSide.Host {
     return declared;
   }
 
+  /** False for a node of release 7, if this node's version of the type can attract shards. */
+  public boolean placesAlike(NodeId other, String type) {
+    return placement.announced(other).versions().containsKey(type)
+        || placement.versionOn(self(), type) == 1;
+  }
+
   public List<ShardEnvironment.Moving> moves() {
     return handovers.moves();
   }
@@ -113,28 +122,34 @@ public final class ShardNode implements WorkingSide.Host {
 
   public void onUp(Placement.Node node) {
     host.side().onUp(node.id());
-    balancer.onRings(placement.onUp(node));
+    onRings(placement.onUp(node));
   }
 
   public void onDown(NodeId node) {
     host.side().onDown(node);
-    balancer.onRings(placement.onDown(node));
+    onRings(placement.onDown(node));
     onLinkDown(node);
   }
 
   public void onAside(Set<NodeName> sick) {
-    balancer.onRings(placement.onAside(sick));
+    onRings(placement.onAside(sick));
+  }
+
+  private void onRings(boolean haveChanged) {
+    versions.reviewAll();
+    balancer.onRings(haveChanged);
   }
 
   /** Sets the types that this node can run. */
   public void setTypes(ShardMessage.Types runnable) {
-    balancer.onRings(placement.onTypes(self(), runnable));
+    onRings(placement.onTypes(self(), runnable));
     sync.broadcast(runnable);
   }
 
   /** A node with the same store is linked, and may have missed anything. */
   public void onLinkUp(NodeId peer) {
     host.side().onLinkUp(peer);
+    versions.tell(peer); // before the types, which the peer awaits before it places shards
     var _ = host.send(peer, placement.announced(self()));
     sync.announceAllTo(peer);
     sync.readSoon();
@@ -144,11 +159,13 @@ public final class ShardNode implements WorkingSide.Host {
     host.side().onLinkDown(peer);
     router.onLinkDown(peer);
     handovers.onLinkDown(peer);
+    versions.reviewAll();
   }
 
   public void onMessage(NodeId from, ShardMessage message) {
     switch (message) {
-      case ShardMessage.Types types -> balancer.onRings(placement.onTypes(from, types));
+      case ShardMessage.Types types -> onRings(placement.onTypes(from, types));
+      case ShardMessage.Versions(var shards) -> shards.forEach(versions::raise);
       case ShardMessage.Owns _, ShardMessage.Learned _, ShardMessage.Gone _
           when !host.side().sharesStore(from) -> {}
       case ShardMessage.Owns _, ShardMessage.Learned _ when !host.side().heeds(from) -> {}
@@ -169,6 +186,11 @@ public final class ShardNode implements WorkingSide.Host {
 
   public void onChanged(Shard shard) {
     lifecycle.onChanged(shard);
+  }
+
+  /** A worker of this shard has a stored state that this node's code cannot read. */
+  public void onNewerState(ShardId shard, int version) {
+    versions.raise(shard, version);
   }
 
   public void onHolding(ShardId shard) {
@@ -213,6 +235,7 @@ public final class ShardNode implements WorkingSide.Host {
     lifecycle.tick(now);
     List<ShardId> waiting = router.tick(host::obstacle);
     sync.tick(waiting, now);
+    versions.tick();
     balancer.tick(now);
     sync.flush();
     requests.run();
@@ -251,7 +274,7 @@ public final class ShardNode implements WorkingSide.Host {
   public void onSide(Set<NodeId> nodes, Set<NodeId> ofExclusive) {
     sync.readSoon();
     var _ = placement.onSide(nodes, ofExclusive);
-    balancer.onRings(true);
+    onRings(true);
   }
 
   @Override

@@ -32,10 +32,13 @@ import io.roster.proto.shards.wire.ShardLetter;
 import io.roster.proto.shards.wire.ShardNames;
 import io.roster.proto.shards.wire.ShardRefusal;
 import io.roster.proto.shards.wire.ShardStoreView;
+import io.roster.proto.shards.wire.ShardVersionList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -82,11 +85,13 @@ public final class ShardWire {
           frame.getStoreCommandBuilder().setId(id).setPartition(partition).setValue(command);
       case GuestMessage.Outcome(long id, var outcome) ->
           frame.getStoreOutcomeBuilder().setId(id).setValue(outcome);
-      case ShardMessage.Types(var aliases, var exclusive) ->
+      case ShardMessage.Types(var aliases, var exclusive, var versions) ->
           frame
               .getTypesBuilder()
               .addAllAliases(new TreeSet<>(aliases))
-              .addAllExclusive(new TreeSet<>(exclusive));
+              .addAllExclusive(new TreeSet<>(exclusive))
+              .putAllVersions(new TreeMap<>(versions));
+      case ShardMessage.Versions versions -> frame.setVersions(write(versions));
       case ShardMessage.Owns(var ownerships) -> frame.setOwns(write(ownerships));
       case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
       case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
@@ -170,7 +175,9 @@ public final class ShardWire {
       case TYPES ->
           new ShardMessage.Types(
               Set.copyOf(frame.getTypes().getAliasesList()),
-              Set.copyOf(frame.getTypes().getExclusiveList()));
+              Set.copyOf(frame.getTypes().getExclusiveList()),
+              Map.copyOf(frame.getTypes().getVersionsMap()));
+      case VERSIONS -> read(frame.getVersions());
       case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
       case GONE -> new ShardMessage.Gone(read(frame.getGone(), false));
@@ -210,6 +217,23 @@ public final class ShardWire {
       members.add(IdentityWire.fromProto(member));
     }
     return new GuestMessage.View(new NodeTable.Side(view.getVersion(), members), view.getGuest());
+  }
+
+  private static ShardVersionList write(ShardMessage.Versions versions) {
+    var out = ShardVersionList.newBuilder();
+    new TreeMap<>(versions.shards())
+        .forEach(
+            (id, version) ->
+                out.addShardsBuilder().setName(id.name()).setIndex(id.index()).setVersion(version));
+    return out.build();
+  }
+
+  private static ShardMessage.Versions read(ShardVersionList list) throws WireException {
+    var shards = new TreeMap<ShardId, Integer>();
+    for (var entry : list.getShardsList()) {
+      shards.put(shard(entry.getName(), entry.getIndex()), entry.getVersion());
+    }
+    return new ShardMessage.Versions(shards);
   }
 
   private static ShardDueIds write(ShardTraffic.DueIds due) {

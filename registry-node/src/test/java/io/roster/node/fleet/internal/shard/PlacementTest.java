@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.store.ShardId;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,14 +97,14 @@ final class PlacementTest {
     assertThat(places()).containsExactly(A);
     assertThat(placement.isComplete()).isFalse();
 
-    placement.onTypes(restarted, new ShardMessage.Types(ROOM, Set.of()));
+    placement.onTypes(restarted, new ShardMessage.Types(ROOM, Set.of(), Map.of()));
     assertThat(places()).containsExactlyInAnyOrder(A, restarted);
     assertThat(placement.isComplete()).isTrue();
   }
 
   @Test
   void types_that_arrive_before_gossip_reports_their_node_are_kept() {
-    placement.onTypes(B, new ShardMessage.Types(ROOM, Set.of()));
+    placement.onTypes(B, new ShardMessage.Types(ROOM, Set.of(), Map.of()));
 
     placement.onUp(up(B));
 
@@ -121,9 +122,55 @@ final class PlacementTest {
     assertThat(places()).containsExactlyInAnyOrder(A, B);
   }
 
+  @Test
+  void a_node_with_a_higher_version_gets_the_same_share_as_any_other() {
+    join(B, ROOM);
+    join(C, ROOM);
+    List<NodeId> before = placesInOrder();
+
+    upgrade(C, 2);
+
+    assertThat(placesInOrder()).isEqualTo(before);
+  }
+
+  @Test
+  void the_ring_decides_among_the_nodes_that_read_a_shards_version() {
+    upgrade(B, 2);
+    upgrade(C, 3);
+
+    raiseAllShards(2);
+    assertThat(places()).containsExactlyInAnyOrder(B, C);
+
+    raiseAllShards(3);
+    assertThat(places()).containsExactly(C);
+
+    placement.onDown(C);
+    assertThat(places()).as("the newest code reads the most").containsExactly(B);
+  }
+
+  @Test
+  void a_node_that_is_set_aside_keeps_only_the_shards_that_no_other_can_read() {
+    upgrade(B, 2);
+    placement.onAside(Set.of(B.name()));
+    assertThat(places()).containsExactly(A);
+
+    raiseAllShards(2);
+
+    assertThat(places()).containsExactly(B);
+  }
+
+  private void upgrade(NodeId node, int version) {
+    placement.onUp(up(node));
+    placement.onTypes(node, new ShardMessage.Types(ROOM, Set.of(), Map.of("room", version)));
+  }
+
+  private void raiseAllShards(int version) {
+    IntStream.range(0, 200).forEach(i -> placement.raiseVersion(new ShardId("room", i), version));
+  }
+
   private void join(NodeId node, Set<String> types) {
     placement.onUp(up(node));
-    placement.onTypes(node, new ShardMessage.Types(types, Set.of()));
+    placement.onTypes(node, new ShardMessage.Types(types, Set.of(), Map.of()));
   }
 
   private static Placement.Node up(NodeId node) {
@@ -131,10 +178,14 @@ final class PlacementTest {
   }
 
   private Set<NodeId> places() {
+    return Set.copyOf(placesInOrder());
+  }
+
+  private List<NodeId> placesInOrder() {
     return IntStream.range(0, 200)
         .mapToObj(i -> placement.place("room", new ShardId("room", i)))
         .flatMap(Optional::stream)
-        .collect(Collectors.toSet());
+        .toList();
   }
 
   private void setSide(Set<NodeId> nodes) {

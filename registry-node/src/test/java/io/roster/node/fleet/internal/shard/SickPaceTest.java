@@ -27,6 +27,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +40,8 @@ class SickPaceTest {
   private static final NodeId PEER = new NodeId(new NodeName("b"), 1);
   private static final int SHARDS = 32;
 
-  private static final ShardMessage.Types CARTS = new ShardMessage.Types(Set.of("cart"), Set.of());
+  private static final ShardMessage.Types CARTS =
+      new ShardMessage.Types(Set.of("cart"), Set.of(), Map.of());
 
   private final WorkerStore rows = StoreUser.on("a", new LocalPartitions()).store;
   private final LocalShards shards = new LocalShards();
@@ -226,6 +228,9 @@ class SickPaceTest {
     public long nowMicros() {
       return millis * 1_000;
     }
+
+    @Override
+    public void onNewerState(ShardId shard, int version) {}
 
     @Override
     public Type type(String alias) {

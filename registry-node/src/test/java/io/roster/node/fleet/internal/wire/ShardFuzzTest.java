@@ -24,6 +24,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,9 @@ class ShardFuzzTest {
           new ShardMessage.OfSide(new SideMessage.Beats(7)),
           new ShardMessage.OfSide(new SideMessage.Shares(true, false, false, 7, false)),
           new ShardTraffic.Frozen("store", 7, true, false),
-          new ShardMessage.Types(Set.of("cart", "jobs"), Set.of("cart")),
+          new ShardMessage.Types(
+              Set.of("cart", "jobs"), Set.of("cart"), Map.of("cart", 2, "jobs", 1)),
+          new ShardMessage.Versions(Map.of(SHARD, 2, DECLARED.shard(), 3)),
           new ShardMessage.Owns(List.of(OWNERSHIP)),
           new ShardMessage.Learned(List.of(OWNERSHIP, DECLARED)),
           new ShardMessage.Gone(List.of(DECLARED)),

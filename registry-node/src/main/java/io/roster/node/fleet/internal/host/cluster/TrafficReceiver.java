@@ -50,7 +50,7 @@ public record TrafficReceiver(
       case ShardTraffic.NewKept(var worker) ->
           addresses.activationOf(worker).ifPresent(Activation::load);
       case ShardTraffic.DueIds _ when !from.equals(loop.self()) && !side.heeds(from) -> {}
-      case ShardTraffic.DueIds due -> loop.execute(() -> onDue.accept(due));
+      case ShardTraffic.DueIds due -> loop.execute(() -> onDueIds(from, due));
       case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
       case ShardTraffic.Piece piece ->
           guestLane.onPiece(from, piece).ifPresent(whole -> onTraffic(from, whole));
@@ -62,6 +62,13 @@ public record TrafficReceiver(
                 names.onLinkUp(from);
               });
       case ShardMessage message -> loop.execute(() -> node.onMessage(from, message));
+    }
+  }
+
+  /** Without the reader's promise to send a type's ids, this node reads them itself. */
+  private void onDueIds(NodeId reader, ShardTraffic.DueIds due) {
+    if (due.types().stream().allMatch(type -> node.placesAlike(reader, type))) {
+      onDue.accept(due);
     }
   }
 
