@@ -80,7 +80,7 @@ public sealed interface Shape permits Shape.Single, Shape.AtMostOne, CollectionS
         return partial;
       }
       return codec
-          .absent()
+          .whenMissing()
           .orElseThrow(() -> new CodecException(Kind.MALFORMED, "expected a value, got none"));
     }
 

@@ -14,9 +14,14 @@ public interface ValueCodec {
 
   Object read(WireReader in) throws CodecException, IOException;
 
-  /** The value of an absent field, or empty if the field is required. */
+  /** The value that is not written, or empty if all values are. */
   default Optional<Object> absent() {
     return Optional.empty();
+  }
+
+  /** The value of a field that the bytes lack, or empty if the field is required. */
+  default Optional<Object> whenMissing() {
+    return absent();
   }
 
   /** Whether every value is deeply immutable. False if that depends on the value. */

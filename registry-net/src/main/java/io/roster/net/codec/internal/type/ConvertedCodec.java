@@ -108,6 +108,11 @@ public final class ConvertedCodec implements ValueCodec {
   }
 
   @Override
+  public Optional<Object> whenMissing() {
+    return isBuiltIn ? absent().or(() -> JdkValues.zero(conversion.type())) : Optional.empty();
+  }
+
+  @Override
   public boolean isImmutable() {
     return isImmutable;
   }

@@ -142,6 +142,10 @@ public final class JdkValues {
           OptionalLong.class, OptionalLong.empty(),
           OptionalDouble.class, OptionalDouble.empty());
 
+  /** Unlike other defaults, these are written, because release 7 requires their fields. */
+  private static final Map<Class<?>, Object> ZEROS =
+      Map.of(BigInteger.class, BigInteger.ZERO, BigDecimal.class, BigDecimal.ZERO);
+
   private JdkValues() {}
 
   private static <T, F> Conversion of(
@@ -155,6 +159,10 @@ public final class JdkValues {
 
   static Optional<Object> absent(Class<?> type) {
     return Optional.ofNullable(ABSENT.get(type));
+  }
+
+  static Optional<Object> zero(Class<?> type) {
+    return Optional.ofNullable(ZEROS.get(type));
   }
 
   /** Checks the form of a value in a message. */
