@@ -15,6 +15,9 @@ import java.lang.annotation.Target;
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Field {
 
-  /** From 1 to 536,870,911. Never reuse the number of a removed component. */
+  /**
+   * From 1 to 536,870,911. Never reuse the number of a removed component. Give a new component a
+   * higher number than all others, because older code takes a number in a gap for a removed one.
+   */
   int value();
 }

@@ -20,10 +20,12 @@ import io.roster.net.codec.internal.WireReader.Source;
 import io.roster.net.codec.internal.WireWriter;
 import io.roster.net.codec.internal.layout.LayoutCheck;
 import io.roster.net.codec.internal.layout.MessageLayouts;
+import io.roster.net.codec.internal.layout.WiderState;
 import io.roster.net.codec.internal.type.AliasTable;
 import io.roster.net.codec.internal.type.UserCode;
 import io.roster.net.internal.codec.Conversion;
 import io.roster.net.internal.codec.LocalCodec;
+import io.roster.net.internal.codec.PartlyKnown;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
@@ -61,7 +63,6 @@ final class LocalValues implements LocalCodec<CodecException> {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // equality would take as long as encoding
   public Snapshot snapshot(
       Type type,
       Object state,
@@ -69,8 +70,34 @@ final class LocalValues implements LocalCodec<CodecException> {
       int bytesMax,
       @Nullable Function<Object, ?> onLoad)
       throws CodecException {
+    Snapshot known = snapshotOfKnown(type, state, previous, bytesMax, onLoad);
+    if (!(previous instanceof WiderState wider)) {
+      return known;
+    }
+    Snapshot whole = wider.next(known);
+    if (whole.size() > bytesMax) {
+      throw new CodecException(
+          Kind.LIMIT,
+          "expected a state of at most %d bytes, got more with the components that this code does not know"
+              .formatted(bytesMax));
+    }
+    return whole;
+  }
+
+  private static @Nullable Snapshot knownOf(@Nullable Snapshot snapshot) {
+    return snapshot instanceof WiderState wider ? wider.known() : snapshot;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // equality would take as long as encoding
+  private Snapshot snapshotOfKnown(
+      Type type,
+      Object state,
+      @Nullable Snapshot previous,
+      int bytesMax,
+      @Nullable Function<Object, ?> onLoad)
+      throws CodecException {
     StatePart before =
-        switch (previous) {
+        switch (knownOf(previous)) {
           case StatePart part -> part;
           case LossyState lossy -> lossy.encoded();
           case null, default -> null;
@@ -82,7 +109,7 @@ final class LocalValues implements LocalCodec<CodecException> {
       return before;
     }
     MessageBody body = codecOf(type).body();
-    var shared = new SharedParts();
+    var shared = new SharedParts(previous instanceof WiderState it ? it.firstSharedId() : 0);
     var writer = new StateWriter(bytesMax, before, shared);
     StatePart snapshot = writer.write(body, Shape.requireValue(state, "a state"));
     if (!shared.isEmpty()) {
@@ -106,7 +133,7 @@ final class LocalValues implements LocalCodec<CodecException> {
       Function<Alias, ReplyTo<?>> replies,
       UnaryOperator<Object> onLoad)
       throws CodecException {
-    if (!(snapshot instanceof LossyState lossy)) {
+    if (!(knownOf(snapshot) instanceof LossyState lossy)) {
       return;
     }
     var lost = LinkedHashMultiset.create(lossy.losses());
@@ -168,6 +195,12 @@ final class LocalValues implements LocalCodec<CodecException> {
     if (!layout.isEmpty()) {
       checkOf(type).requireReadable(layout);
     }
+  }
+
+  @Override
+  public Optional<PartlyKnown> findUnknown(Type type, ByteString state, ByteString layout)
+      throws CodecException {
+    return WiderState.of(table, checkOf(type), state, layout);
   }
 
   TypeCodec codecOf(Type type) {

@@ -84,7 +84,8 @@ class LayoutFormatTest {
                 + " 08 bf03" // the array
                 + " 14 0c4f7f06 04067f07" // Event
                 + " 01" // Noted
-                + " 09 5b997f01")); // Paid
+                + " 09 5b997f01" // Paid
+                + " 00")); // the guard, which release 7 has not written
   }
 
   @ParameterizedTest(name = "{0}")
@@ -157,7 +158,7 @@ class LayoutFormatTest {
   void a_truncated_layout_is_refused() {
     ByteString layout = local.layoutOf(Bank.class);
 
-    for (int size = 1; size < layout.size(); size++) {
+    for (int size = 1; size < layout.size() - 1; size++) { // the guard may be missing
       ByteString start = layout.substring(0, size);
       assertThatThrownBy(() -> local.checkLayout(Bank.class, start))
           .isInstanceOf(CodecException.class);

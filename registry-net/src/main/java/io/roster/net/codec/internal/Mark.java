@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A collection without traits is immutable in a message and mutable in a state.
  */
-enum Mark {
+public enum Mark {
   /** The {@code CollectionTraits.code} of a collection. */
   TRAITS(19_000, 10),
   /** The id of a collection that a state refers to more than once. */
@@ -29,7 +29,7 @@ enum Mark {
     this.contentBits = contentBits;
   }
 
-  static @Nullable Mark ofTag(int tag) {
+  public static @Nullable Mark ofTag(int tag) {
     for (Mark mark : ALL) {
       if (mark.tag == tag) {
         return mark;
@@ -43,7 +43,7 @@ enum Mark {
     out.varint(((long) number << contentBits) | content);
   }
 
-  int number(long varint) {
+  public int number(long varint) {
     return (int) (varint >>> contentBits);
   }
 

@@ -17,6 +17,12 @@ public final class SharedParts {
   private @Nullable Set<Object> views;
   private @Nullable Map<Object, Integer> ids;
 
+  private final int firstId;
+
+  public SharedParts(int firstId) {
+    this.firstId = firstId;
+  }
+
   void add(Object mutable) {
     if (first == null) {
       first = mutable;
@@ -30,7 +36,7 @@ public final class SharedParts {
       if (ids == null) {
         ids = new IdentityHashMap<>();
       }
-      ids.putIfAbsent(mutable, ids.size());
+      ids.putIfAbsent(mutable, firstId + ids.size());
     }
   }
 

@@ -55,8 +55,10 @@ public final class Slots {
 
   private final Slot[] slots;
   private final Map<Integer, Integer> indexByNumber = new HashMap<>();
+  private final int numberMax;
 
   public Slots(List<Slot> slots) {
+    numberMax = slots.stream().mapToInt(slot -> slot.number).max().orElse(0);
     this.slots = slots.toArray(Slot[]::new);
     for (int i = 0; i < slots.size(); i++) {
       indexByNumber.put(slots.get(i).number, i);
@@ -65,6 +67,15 @@ public final class Slots {
 
   public Slot get(int index) {
     return slots[index];
+  }
+
+  public @Nullable Slot find(int number) {
+    int index = indexOf(number);
+    return index < 0 ? null : slots[index];
+  }
+
+  public int numberMax() {
+    return numberMax;
   }
 
   /** Reads up to the end of the message, and returns a value for each slot. */

@@ -27,7 +27,8 @@ public interface LocalCodec<E extends Exception> {
   /**
    * Encodes a state for {@link #loadState}. {@link #checkLosses} must follow.
    *
-   * @param previous its immutable parts are not encoded again
+   * @param previous its immutable parts are not encoded again. If it is {@link PartlyKnown}, so is
+   *     the result, which has its unknown components
    * @param onLoad user code that will receive the loaded value; it is tried on a copy
    * @throws E if the state cannot be loaded or is larger than {@code bytesMax}
    */
@@ -67,6 +68,14 @@ public interface LocalCodec<E extends Exception> {
    * content of a protobuf message or of a value that is declared as {@code Object}.
    */
   void checkLayout(Type type, ByteString layout) throws E;
+
+  /**
+   * Makes a stored state the {@code previous} of the next {@link #snapshot}, if it has components
+   * that this type lacks. Call it after {@link #loadState} has succeeded.
+   *
+   * @throws E if they cannot be kept, because they are in the elements of a collection
+   */
+  Optional<PartlyKnown> findUnknown(Type type, ByteString state, ByteString layout) throws E;
 
   /** Encodes a message to be stored, with the layouts of the types that it uses. */
   Packed pack(@Nullable Object message) throws E;

@@ -26,7 +26,8 @@ class KeptStatesTest {
     var _ = node.fleet.start(NAME, "note", "").orElseThrow();
     var state =
         new MessageCodec(MessageTypes.standard(), node.processes)
-            .encodeState(Tally.type(), new Tally.State(List.of(7L)));
+            .snapshot(Tally.type(), new Tally.State(List.of(7L)), null, Integer.MAX_VALUE)
+            .bytes();
     node.workers().keep(new Kept(type, NAME, "1", node.id.name(), 0, 0, state));
   }
 

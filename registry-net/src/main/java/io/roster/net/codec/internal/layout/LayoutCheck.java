@@ -15,7 +15,9 @@ public final class LayoutCheck {
 
   private final String where;
   private final String remedy;
+  private final MessageBody body;
   private final StateLayout layout;
+  private final boolean hasObjects;
   private final ByteString bytes;
   private final Cache<ByteString, Boolean> accepted =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(ACCEPTED_MAX).build();
@@ -29,9 +31,25 @@ public final class LayoutCheck {
     this.remedy = remedy;
     this.where = where;
     layout = LayoutBuilder.layoutOf(body);
-    bytes = LayoutFormat.write(layout);
+    bytes = LayoutFormat.write(layout.guarded());
+    this.body = body;
+    hasObjects = layout.root() == BuiltInType.OBJECT || layout.hasType(BuiltInType.OBJECT::equals);
   }
 
+  MessageBody body() {
+    return body;
+  }
+
+  StateLayout layout() {
+    return layout;
+  }
+
+  /** Whether a state with the stored layout cannot have a component that this type lacks. */
+  boolean coversAllOf(ByteString stored) {
+    return !hasObjects && stored.equals(bytes);
+  }
+
+  /** What is stored with a state. */
   public ByteString bytes() {
     return bytes;
   }

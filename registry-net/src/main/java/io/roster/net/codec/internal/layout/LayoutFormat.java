@@ -36,7 +36,8 @@ import java.util.List;
  * byte, {@code presence << 6 | type}. The presence is 0 if the default value is not written, 1 for
  * any other single or optional value, and 2 for a repeated one. The type is an ordinal of {@link
  * BuiltInType}, or 63 followed by the index of a definition as a varint. {@code record
- * Account(String owner, long balance)} is {@code 01 11 e67c 05 1ffe 02}.
+ * Account(String owner, long balance)} is {@code 01 11 e67c 05 1ffe 02}. The layout of a state may
+ * end with the empty definition {@code 00}: see {@link StateLayout#guarded}.
  */
 @SuppressWarnings("EnumOrdinal") // the format uses ordinals
 public final class LayoutFormat {

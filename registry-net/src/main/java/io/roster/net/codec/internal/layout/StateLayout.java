@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.zip.CRC32;
 
 /**
@@ -13,6 +14,34 @@ import java.util.zip.CRC32;
  * @param root a built-in type, or the first definition
  */
 record StateLayout(Target root, List<Definition> definitions) {
+
+  /** No type has this definition, and nothing refers to it, so release 7 ignores it. */
+  private static final Definition GUARD = Definition.tuple(List.of());
+
+  /**
+   * The same layout, which also tells code that cannot keep an unknown component to refuse. Release
+   * 7 has dropped such components, so they may be removed ones in a state without the guard. A flat
+   * record needs no guard.
+   */
+  StateLayout guarded() {
+    if (!hasType(type -> type instanceof Reference || type == BuiltInType.OBJECT)) {
+      return this;
+    }
+    var all = new ArrayList<>(definitions);
+    all.add(GUARD);
+    return new StateLayout(root, all);
+  }
+
+  boolean isGuarded() {
+    return definitions.contains(GUARD);
+  }
+
+  /** Whether a member has such a type. */
+  boolean hasType(Predicate<Target> test) {
+    return definitions.stream()
+        .flatMap(definition -> definition.members().stream())
+        .anyMatch(member -> test.test(member.content().type()));
+  }
 
   /** The type of a member. */
   sealed interface Target permits Reference, BuiltInType {}

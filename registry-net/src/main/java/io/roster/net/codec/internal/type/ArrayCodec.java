@@ -5,6 +5,7 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.internal.CollectionShape;
 import io.roster.net.codec.internal.Copier;
 import io.roster.net.codec.internal.Shape;
+import io.roster.net.codec.internal.Slots;
 import io.roster.net.codec.internal.ValueCodec;
 import io.roster.net.codec.internal.WireReader;
 import io.roster.net.codec.internal.WireWriter;
@@ -25,6 +26,10 @@ public final class ArrayCodec implements ValueCodec {
     this.elements = elements;
     list = new WrapperCodec(new CollectionShape(List.class, elements, null));
     empty = (Object[]) Array.newInstance(component, 0);
+  }
+
+  public Slots slots() {
+    return list.slots();
   }
 
   public Shape shape() {

@@ -46,6 +46,10 @@ public final class RecordCodec implements MessageBody {
     return type;
   }
 
+  public Slots slots() {
+    return slots;
+  }
+
   public List<Component> components() {
     return List.of(components);
   }

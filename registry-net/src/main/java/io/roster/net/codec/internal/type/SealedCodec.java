@@ -126,7 +126,7 @@ public final class SealedCodec implements MessageBody {
     }
   }
 
-  private Variant variant(String name) throws CodecException {
+  public Variant variant(String name) throws CodecException {
     var variant = byName.get(name);
     if (variant == null) {
       throw new CodecException(

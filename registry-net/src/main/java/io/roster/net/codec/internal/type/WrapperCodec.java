@@ -24,6 +24,10 @@ public final class WrapperCodec implements MessageBody {
     slots = new Slots(List.of(slot));
   }
 
+  public Slots slots() {
+    return slots;
+  }
+
   public Shape shape() {
     return slot.shape;
   }

@@ -90,7 +90,7 @@ final class RowSnapshot implements Snapshot {
         mail.dueMillis(false),
         withDead(labels, mail),
         state.version(type),
-        state.encoded instanceof StateSnapshot.Loaded loaded ? loaded.layout() : layout,
+        state.layout(layout),
         encodedMail,
         Optional.of(state.bytes()),
         view);

@@ -183,8 +183,7 @@ public final class UserServer<S, M, A> {
     if (before.isSame(after, type)) {
       return false;
     }
-    S loaded = codec.decodeState(type, before);
-    return !codec.encodeState(type, loaded).equals(after.bytes());
+    return !codec.encodeAgain(type, before).equals(after.bytes());
   }
 
   /** A state that was stored under a higher limit can still be read, and can shrink. */
@@ -198,8 +197,7 @@ public final class UserServer<S, M, A> {
         throw e;
       }
       // An earlier version may have encoded the same state in fewer bytes.
-      S before = codec.decodeState(type, previous);
-      int bytesBefore = codec.encodeState(type, before).size();
+      int bytesBefore = codec.encodeAgain(type, previous).size();
       if (bytesBefore <= bytesMax) {
         throw e;
       }
@@ -213,7 +211,9 @@ public final class UserServer<S, M, A> {
     if (good != null) {
       state = null;
       try {
-        state = codec.decodeState(type, good, callers::onRestored);
+        S loaded = codec.decodeState(type, good, callers::onRestored);
+        codec.requireKeepable(type, good);
+        state = loaded;
       } catch (CodecException e) {
         throw new IllegalStateException("its state cannot be loaded: " + e.getMessage(), e);
       }
@@ -229,6 +229,7 @@ public final class UserServer<S, M, A> {
       rollBack(); // terminate has had the state
     }
     S theirs = codec.decodeState(type, other, callers::onRestored);
+    codec.requireMergeable(type, requireNonNull(snapshot), other);
     try {
       accept(type.merge().get().apply(requireNonNull(state), theirs));
       return true;
@@ -240,7 +241,15 @@ public final class UserServer<S, M, A> {
 
   /** Replaces the state with one that continues it. */
   void adopt(StateSnapshot later) throws CodecException {
-    accept(codec.decodeState(type, later, callers::onRestored));
+    S next = codec.decodeState(type, later, callers::onRestored);
+    StateSnapshot before = snapshot;
+    snapshot = later; // for its unknown components
+    try {
+      accept(next);
+    } catch (RuntimeException e) {
+      snapshot = before;
+      throw e;
+    }
   }
 
   /** Runs {@code terminate} at most once for each start. */

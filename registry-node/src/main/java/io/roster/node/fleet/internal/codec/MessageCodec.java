@@ -16,6 +16,7 @@ import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
 import io.roster.net.internal.codec.LocalCodec;
+import io.roster.net.internal.codec.PartlyKnown;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
@@ -186,7 +187,7 @@ public final class MessageCodec {
   /**
    * Captures a state.
    *
-   * @param previous the last snapshot of this worker
+   * @param previous the last snapshot of this worker, whose unknown components are kept
    * @throws CodecException if the state cannot be loaded or is larger than {@code bytesMax}
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
@@ -201,7 +202,7 @@ public final class MessageCodec {
       throw new CodecException(
           CodecException.Kind.NOT_ENCODABLE, "converting it to its stored form failed: " + e, e);
     }
-    Snapshot before = previous == null ? null : previous.encoded;
+    Snapshot before = previous == null ? null : withUnknown(type, previous);
     var onLoad = form.from() == Function.identity() ? null : form.from();
     Snapshot now = local.snapshot(form.type(), stored, before, bytesMax, onLoad);
     if (previous != null && now == before) {
@@ -210,6 +211,35 @@ public final class MessageCodec {
     UnaryOperator<Object> reload = loaded -> form.to().apply(form.from().apply(loaded));
     local.checkLosses(form.type(), now, replies::replyTo, reload);
     return new StateSnapshot(now);
+  }
+
+  /** A migration drops the components that its class lacks. */
+  private Snapshot withUnknown(WorkerType<?, ?, ?> type, StateSnapshot state)
+      throws CodecException {
+    if (state.encoded instanceof StateSnapshot.Loaded loaded
+        && loaded.version() == type.traits().version()) {
+      var wider = local.findUnknown(type.form().type(), loaded.bytes(), loaded.layout());
+      if (wider.isPresent()) {
+        return wider.get();
+      }
+    }
+    return state.encoded;
+  }
+
+  /** Throws if storing this state again, which has been decoded, would lose a part of it. */
+  public void requireKeepable(WorkerType<?, ?, ?> type, StateSnapshot state) throws CodecException {
+    var _ = withUnknown(type, state);
+  }
+
+  /** Throws if a merge function would not see all that {@code theirs} adds to {@code ours}. */
+  public void requireMergeable(WorkerType<?, ?, ?> type, StateSnapshot ours, StateSnapshot theirs)
+      throws CodecException {
+    if (withUnknown(type, theirs) instanceof PartlyKnown wider
+        && !wider.addsNothingTo(withUnknown(type, ours))) {
+      throw new CodecException(
+          CodecException.Kind.MALFORMED,
+          "it has a component that this code does not know, so only newer code can merge it");
+    }
   }
 
   /** Encodes arguments. The empty string stands for none, and needs no layout. */
@@ -233,8 +263,10 @@ public final class MessageCodec {
     return local.loadValue(type, stored.value(), replies::replyTo);
   }
 
-  public <S> ByteString encodeState(WorkerType<S, ?, ?> type, S state) throws CodecException {
-    return snapshot(type, state, null, Integer.MAX_VALUE).bytes();
+  /** The same state, as this code encodes it. */
+  public <S> ByteString encodeAgain(WorkerType<S, ?, ?> type, StateSnapshot state)
+      throws CodecException {
+    return snapshot(type, decodeState(type, state), state, Integer.MAX_VALUE).bytes();
   }
 
   public <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state) throws CodecException {

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.codec;
 
 import com.google.protobuf.ByteString;
+import io.roster.net.internal.codec.PartlyKnown;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.worker.WorkerType;
@@ -39,6 +40,15 @@ public final class StateSnapshot {
 
   public int version(WorkerType<?, ?, ?> type) {
     return encoded instanceof Loaded loaded ? loaded.version : type.traits().version();
+  }
+
+  /** {@code own} is the layout of the type on this node. */
+  public ByteString layout(ByteString own) {
+    return switch (encoded) {
+      case Loaded loaded -> loaded.layout;
+      case PartlyKnown wider -> wider.layout();
+      default -> own;
+    };
   }
 
   /** May take linear time. */
