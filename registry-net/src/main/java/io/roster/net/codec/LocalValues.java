@@ -252,7 +252,19 @@ final class LocalValues implements LocalCodec<CodecException> {
 
   @Override
   public long fingerprint(Object message) throws CodecException {
-    var out = WireWriter.canonical();
+    return hash(WireWriter.canonical(false), message);
+  }
+
+  @Override
+  public long callersFingerprint(Object message) {
+    try {
+      return hash(WireWriter.canonical(true), message);
+    } catch (CodecException e) {
+      return 0;
+    }
+  }
+
+  private long hash(WireWriter out, Object message) throws CodecException {
     table.dynamic().writeWhole(out, message);
     return Hashing.farmHashFingerprint64().hashBytes(out.cut(0)).asLong();
   }

@@ -3,6 +3,7 @@ package io.roster.net.codec.internal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.CodecException.Kind;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +55,13 @@ public sealed interface Shape permits Shape.Single, Shape.AtMostOne, CollectionS
 
     @Override
     public void write(WireWriter out, int number, Object value) throws CodecException {
-      if (!isDefault(value)) {
+      if (!(out.omitsAllDefaults() ? isSameAsMissing(value) : isDefault(value))) {
         writeField(out, number, codec, value);
       }
+    }
+
+    private boolean isSameAsMissing(Object value) {
+      return Objects.deepEquals(value, codec.whenMissing().orElse(null));
     }
 
     private boolean isDefault(Object value) {

@@ -54,6 +54,7 @@ public final class WireWriter {
   private int elements;
   private @Nullable AliasListener aliasListener;
   private boolean isCanonical;
+  private boolean omitsAllDefaults;
   private final int bytesMax;
   private final @Nullable StateWriter state;
 
@@ -70,15 +71,22 @@ public final class WireWriter {
   /**
    * Writes bytes to compare, which cannot be decoded. They do not depend on reply handles, on the
    * classes of collections, or on the order in sets and maps.
+   *
+   * @param omitsAllDefaults whether no appended component changes them while it has its default
    */
-  public static WireWriter canonical() {
+  public static WireWriter canonical(boolean omitsAllDefaults) {
     var out = new WireWriter();
+    out.omitsAllDefaults = omitsAllDefaults;
     out.isCanonical = true;
     return out;
   }
 
   public boolean isCanonical() {
     return isCanonical;
+  }
+
+  boolean omitsAllDefaults() {
+    return omitsAllDefaults;
   }
 
   public void setAliasListener(AliasListener listener) {

@@ -145,7 +145,8 @@ public final class OnceCalls {
               original != null,
               key,
               body,
-              ReplyTo.of(system, alias));
+              ReplyTo.of(system, alias),
+              key.isEmpty() ? 0 : local.callersFingerprint(body));
       first = original == null ? call : original;
       return call;
     }

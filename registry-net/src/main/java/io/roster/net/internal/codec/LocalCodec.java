@@ -101,6 +101,12 @@ public interface LocalCodec<E extends Exception> {
    */
   long fingerprint(Object message) throws E;
 
+  /**
+   * Like {@link #fingerprint}, and no appended component changes it while that has its default.
+   * Zero if the message cannot be encoded.
+   */
+  long callersFingerprint(Object message);
+
   /** The codec that a module has added for {@code type} or one of its supertypes. */
   Optional<Conversion> addedCodecOf(Class<?> type);
 }

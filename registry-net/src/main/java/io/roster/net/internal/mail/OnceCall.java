@@ -15,7 +15,9 @@ import java.util.List;
  * @param floor the caller's earlier calls to this worker are over, except for those in {@code open}
  * @param deadlineMillis by the caller's clock, since 1970
  * @param key empty if the caller has given none
- * @param replyTo comes last, because the last handle in a message counts as its caller's
+ * @param replyTo follows the body, because the last handle in a message counts as its caller's
+ * @param fingerprint of the body as its caller has it, since the worker's code may see fewer or
+ *     more components. Zero without a key, and from release 7
  */
 public record OnceCall(
     long caller,
@@ -26,7 +28,8 @@ public record OnceCall(
     boolean isRepeat,
     String key,
     Object body,
-    ReplyTo<Object> replyTo) {
+    ReplyTo<Object> replyTo,
+    long fingerprint) {
 
   /** A call is not repeated for longer, whatever its timeout. */
   public static final Duration SPAN_MAX = Duration.ofDays(1);

@@ -77,7 +77,8 @@ final class SimBankCall {
             mayHaveRun,
             order.key(),
             order,
-            world.replyTo(alias));
+            world.replyTo(alias),
+            0);
     // The transport repeats nothing, and a first attempt relies on that.
     world.send(MailSim.ACCOUNTS.get(order.from()), call, alias, mayHaveRun);
     if (world.has(MailSim.Fault.LOSS)) {

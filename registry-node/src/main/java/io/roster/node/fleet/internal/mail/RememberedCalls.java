@@ -58,6 +58,7 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
    * @param reply absent while it waits, if the reply has no codec, and if the worker has ended
    * @param request the fingerprint of the message; zero without a key, or if a release has stored
    *     none
+   * @param callersRequest see {@link OnceCall#fingerprint}
    */
   public record Call(
       long caller,
@@ -67,17 +68,22 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
       long keyMillis,
       List<Alias> waiting,
       Optional<Packed> reply,
-      long request) {
+      long request,
+      long callersRequest) {
 
     long endMillis() {
       return Math.max(untilMillis, keyMillis);
     }
 
     Call closed() {
-      return new Call(caller, number, 0, key, keyMillis, waiting, reply, request);
+      return new Call(caller, number, 0, key, keyMillis, waiting, reply, request, callersRequest);
     }
 
-    boolean hasOtherRequest(long fingerprint) {
+    /** A node or client of release 7 leaves only the {@code fingerprint} from the worker's node. */
+    boolean hasOtherRequest(OnceCall call, long fingerprint) {
+      if (callersRequest != 0 && call.fingerprint() != 0) {
+        return callersRequest != call.fingerprint();
+      }
       return request != 0 && request != fingerprint;
     }
 
@@ -90,7 +96,8 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
     }
 
     Call replied(Optional<Packed> value) {
-      return new Call(caller, number, untilMillis, key, keyMillis, List.of(), value, request);
+      return new Call(
+          caller, number, untilMillis, key, keyMillis, List.of(), value, request, callersRequest);
     }
 
     Call awaitedBy(Alias repeat) {
@@ -100,7 +107,15 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
         all.remove(1);
       }
       return new Call(
-          caller, number, untilMillis, key, keyMillis, List.copyOf(all), reply, request);
+          caller,
+          number,
+          untilMillis,
+          key,
+          keyMillis,
+          List.copyOf(all),
+          reply,
+          request,
+          callersRequest);
     }
   }
 
@@ -225,7 +240,8 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
             key.untilMillis,
             waiting,
             reply,
-            key.request);
+            key.request,
+            key.untilMillis == 0 ? 0 : call.fingerprint());
     var rest =
         new RememberedCalls(next, MARKS.of(marks).put(earlier, mark)).withoutExpired(nowMillis);
     return new RememberedCalls(CALLS.of(rest.calls).plus(added), rest.marks);

@@ -47,7 +47,7 @@ class DurableMailboxTest {
   }
 
   private OnceCall call(long caller, boolean isRepeat, String key) {
-    return new OnceCall(caller, 1, 1, List.of(), START + 30_000, isRepeat, key, "", address());
+    return new OnceCall(caller, 1, 1, List.of(), START + 30_000, isRepeat, key, "", address(), 0);
   }
 
   private Post post(String sender, long origin, long stamp) {
@@ -265,7 +265,7 @@ class DurableMailboxTest {
       case 6 -> mailbox.takeDue().filter(_ -> id % 3 == 0).ifPresent(_ -> mailbox.fail("thrown"));
       default ->
           mailbox.admit(
-              new OnceCall(id % 9, now, now, List.of(), now, false, "k" + id, "", address()),
+              new OnceCall(id % 9, now, now, List.of(), now, false, "k" + id, "", address(), 0),
               false);
     }
     var _ = finish();
@@ -317,7 +317,8 @@ class DurableMailboxTest {
 
   @Test
   void at_the_limit_of_remembered_calls_a_new_one_is_refused() {
-    var known = new RememberedCalls.Call(9, 1, START + 1, "", 0, List.of(), Optional.of(TEXT), 0);
+    var known =
+        new RememberedCalls.Call(9, 1, START + 1, "", 0, List.of(), Optional.of(TEXT), 0, 0);
     var calls = Collections.nCopies(RememberedCalls.COUNT_MAX, known);
     mailbox.load(Mail.NONE.with(new RememberedCalls(calls, List.of())));
 

@@ -56,7 +56,7 @@ class MailFuzzTest {
 
   @Test
   void calls() throws CodecException {
-    fuzz(new OnceCall(1, 5, 4, List.of(2L, 3L), 6, true, "key", List.of("body"), address()));
+    fuzz(new OnceCall(1, 5, 4, List.of(2L, 3L), 6, true, "key", List.of("body"), address(), 0));
   }
 
   @Test

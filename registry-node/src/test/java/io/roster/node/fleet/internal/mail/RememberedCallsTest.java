@@ -17,20 +17,21 @@ class RememberedCallsTest extends MailboxFixture {
 
   /** The first attempt of a caller that waits for all its earlier calls. */
   private OnceCall call(long caller, long number) {
-    return new OnceCall(caller, number, 0, List.of(), DEADLINE, false, "", "", address());
+    return new OnceCall(caller, number, 0, List.of(), DEADLINE, false, "", "", address(), 0);
   }
 
   /** A call whose earlier ones are over, except for {@code open}. */
   private OnceCall after(long caller, long number, Long... open) {
-    return new OnceCall(caller, number, number, List.of(open), DEADLINE, false, "", "", address());
+    return new OnceCall(
+        caller, number, number, List.of(open), DEADLINE, false, "", "", address(), 0);
   }
 
   private OnceCall until(long caller, long deadline) {
-    return new OnceCall(caller, 1, 1, List.of(), deadline, false, "", "", address());
+    return new OnceCall(caller, 1, 1, List.of(), deadline, false, "", "", address(), 0);
   }
 
   private OnceCall keyed(long caller, String key, String request) {
-    return new OnceCall(caller, 1, 1, List.of(), DEADLINE, false, key, request, address());
+    return new OnceCall(caller, 1, 1, List.of(), DEADLINE, false, key, request, address(), 0);
   }
 
   private OnceCall repeat(OnceCall it) {
@@ -43,7 +44,8 @@ class RememberedCallsTest extends MailboxFixture {
         true,
         it.key(),
         it.body(),
-        address());
+        address(),
+        0);
   }
 
   private void apply(OnceCall call, String reply) {
@@ -235,7 +237,7 @@ class RememberedCallsTest extends MailboxFixture {
 
   @Test
   void the_call_at_the_floor_still_runs_when_a_later_one_has_overtaken_it() {
-    apply(new OnceCall(1, 6, 5, List.of(), DEADLINE, false, "", "", address()), "later");
+    apply(new OnceCall(1, 6, 5, List.of(), DEADLINE, false, "", "", address(), 0), "later");
 
     apply(after(1, 5), "overtaken");
 
@@ -246,7 +248,7 @@ class RememberedCallsTest extends MailboxFixture {
   void a_deferred_reply_is_not_remembered_for_a_call_from_another_node() {
     var local = call(1, 1);
     var remote =
-        new OnceCall(2, 1, 0, List.of(), DEADLINE, false, "", "", remoteTwinOf(local.replyTo()));
+        new OnceCall(2, 1, 0, List.of(), DEADLINE, false, "", "", remoteTwinOf(local.replyTo()), 0);
     for (var call : List.of(local, remote)) {
       assertThat(mailbox.admit(call, false)).isTrue();
       commit();

@@ -29,7 +29,7 @@ class StoredMailTest {
           new RememberedCalls(
               List.of(
                   new RememberedCalls.Call(
-                      -5, 6, 7, "k", 8, List.of(ADDRESS), Optional.of(MESSAGE), 0)),
+                      -5, 6, 7, "k", 8, List.of(ADDRESS), Optional.of(MESSAGE), 0, 0)),
               List.of(new RememberedCalls.Mark(9, 10, List.of(11L, 12L), 13))),
           new Receipts(List.of(new Receipts.Receipt(14, 15, 16, 17, 18, 19)), 20),
           new StoredOutbox(21, 22, 23, List.of(new StoredOutbox.Entry(24, TO, 25, MESSAGE))),
