@@ -138,6 +138,20 @@ class StoredMessagesTest {
   }
 
   @Test
+  void a_timer_of_an_unknown_variant_outlasts_the_attempts_of_its_worker() {
+    var other = new First.Other(1, 2);
+    store(it -> it.schedule("k", HOUR, other));
+    deploy(swapped.withRetries(1, HOUR));
+    cluster.advance(Duration.ofMinutes(65));
+    assertThat(handled).isEmpty();
+
+    deploy(first);
+    cluster.advance(Duration.ofMinutes(2));
+
+    assertThat(handled).containsExactly(other);
+  }
+
+  @Test
   void a_send_that_does_not_fit_stays_a_dead_letter_until_code_reads_it() {
     store(it -> it.send(first, "riga", SHIP));
     deploy(swapped);

@@ -155,6 +155,7 @@ final class WorkerMail implements DurableMailbox.Host {
    */
   private @Nullable Object read(Packed stored) {
     String problem;
+    boolean isUnknown = false;
     try {
       Object message = ports.codec().unpack(stored);
       if (type.messages().isInstance(message)) {
@@ -163,9 +164,15 @@ final class WorkerMail implements DurableMailbox.Host {
       problem = "expected a message of %s, got: %s".formatted(type, stored.type());
     } catch (CodecException e) {
       problem = String.valueOf(e.getMessage());
+      isUnknown = e.kind() == CodecException.Kind.UNKNOWN_TYPE;
     }
     ports.carrier().onUnreadable(activation.name(), problem);
-    var _ = mailbox.fail("the message cannot be read: " + problem);
+    String reason = "the message cannot be read: " + problem;
+    if (isUnknown) {
+      mailbox.failUnknown(reason);
+    } else {
+      var _ = mailbox.fail(reason);
+    }
     storeSoon();
     return null;
   }

@@ -169,6 +169,19 @@ class TicksTest extends MailboxFixture {
     assertThat(ticksUntil(100)).containsExactly(100L);
   }
 
+  @Test
+  void a_tick_with_an_unknown_message_becomes_a_dead_letter_only_after_a_day() {
+    every(0, 10_000 * MINUTE);
+
+    while (host.deadLetters.isEmpty()) {
+      host.now = mailbox.handlerMillis();
+      assertThat(mailbox.takeDue()).isPresent();
+      mailbox.failUnknown("unknown");
+    }
+
+    assertThat((host.now - START) / MINUTE).isBetween(24 * 60L, 25 * 60L);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"once", "period", "start", "calendar"})
   void a_timer_that_is_set_again_keeps_the_id_and_the_retries_of_its_tick(String kind) {
