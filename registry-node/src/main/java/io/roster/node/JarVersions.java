@@ -41,7 +41,8 @@ final class JarVersions {
   private static String at(URL location) {
     try {
       var file = new File(location.toURI());
-      return file.isFile() ? in(file) : "";
+      // A program that runs from its source has that file as its location.
+      return file.isFile() && file.getName().endsWith(".jar") ? in(file) : "";
     } catch (IOException | URISyntaxException | IllegalArgumentException e) {
       Loggers.of(JarVersions.class)
           .warn("cannot read the version of {}: {}", location, e.toString());
