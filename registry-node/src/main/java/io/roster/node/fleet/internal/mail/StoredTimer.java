@@ -95,10 +95,10 @@ public record StoredTimer(
         rule);
   }
 
-  /** Lets the timers that are due by now go first. */
-  StoredTimer yielding(long nowMillis) {
+  /** Lets the timers that are due by then go first. */
+  StoredTimer yielding(long untilMillis) {
     return new StoredTimer(
-        key, id, dueMillis, periodMillis, message, failures, nowMillis, handledMillis, rule);
+        key, id, dueMillis, periodMillis, message, failures, untilMillis, handledMillis, rule);
   }
 
   StoredTimer withId(long next) {

@@ -170,6 +170,23 @@ class TicksTest extends MailboxFixture {
   }
 
   @Test
+  void the_wait_for_newer_code_uses_up_no_attempt() {
+    host.attemptsMax = 2;
+    every(0, 10_000 * MINUTE);
+    for (int i = 0; i < 30; i++) {
+      host.now = mailbox.handlerMillis();
+      assertThat(mailbox.takeDue()).isPresent();
+      mailbox.failUnknown("unknown");
+    }
+
+    host.now = mailbox.handlerMillis();
+    assertThat(mailbox.takeDue()).isPresent();
+    var _ = mailbox.fail("thrown");
+
+    assertThat(host.deadLetters).isEmpty();
+  }
+
+  @Test
   void a_tick_with_an_unknown_message_becomes_a_dead_letter_only_after_a_day() {
     every(0, 10_000 * MINUTE);
 
