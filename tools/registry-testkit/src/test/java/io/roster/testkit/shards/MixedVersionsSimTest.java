@@ -99,13 +99,12 @@ class MixedVersionsSimTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void a_node_of_release_7_is_handed_no_newer_state(long seed) {
+  void nodes_that_return_to_release_7_get_shards_again(long seed) {
     ShardsSim world = withNewerStates(new Simulation(seed), planOf(seed));
-    world.version = 1;
     for (SimShardNode old : world.nodes().subList(0, 3)) {
       world.kill(old).run();
       world.nodes().getLast().ignoresVersions = true;
-      runOnlyOnReaders(world);
+      world.simulation.runFor(WHILE);
     }
 
     SimShardNode d = world.nodes().getFirst();
@@ -115,9 +114,8 @@ class MixedVersionsSimTest {
         .hasSize(2)
         .noneMatch(it -> it.ignoresVersions);
 
-    var _ = world.drain(d);
-
-    runOnlyOnReaders(world);
+    world.awaitCalm();
+    assertThat(world.nodes()).anyMatch(it -> it.ignoresVersions && !it.shards.all().isEmpty());
     assertAllAnswer(world);
   }
 

@@ -257,7 +257,10 @@ public final class Placement {
 
   private Map<Integer, Map<NodeName, Node>> byVersion(String type, Map<NodeName, Node> able) {
     var known = new HashSet<>(Set.of(1));
-    able.values().forEach(node -> known.add(versionOn(node.id, type)));
+    // A node of release 7 does not say what it reads, and places all shards on one ring.
+    if (able.values().stream().allMatch(node -> announced(node.id).versions().containsKey(type))) {
+      able.values().forEach(node -> known.add(versionOn(node.id, type)));
+    }
     return Maps.toMap(
         known,
         version -> {

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -159,6 +160,17 @@ final class PlacementTest {
     assertThat(places()).containsExactly(B);
   }
 
+  @Test
+  void versions_do_not_count_beside_a_node_of_release_7() {
+    upgrade(B, 2);
+    placement.onUp(up(C));
+    placement.onTypes(C, new ShardMessage.Types(ROOM, Set.of(), Map.of()));
+
+    raiseAllShards(2);
+
+    assertThat(places()).containsExactlyInAnyOrder(A, B, C);
+  }
+
   private void upgrade(NodeId node, int version) {
     placement.onUp(up(node));
     placement.onTypes(node, new ShardMessage.Types(ROOM, Set.of(), Map.of("room", version)));
@@ -170,7 +182,7 @@ final class PlacementTest {
 
   private void join(NodeId node, Set<String> types) {
     placement.onUp(up(node));
-    placement.onTypes(node, new ShardMessage.Types(types, Set.of(), Map.of()));
+    placement.onTypes(node, new ShardMessage.Types(types, Set.of(), Maps.toMap(types, _ -> 1)));
   }
 
   private static Placement.Node up(NodeId node) {
