@@ -28,7 +28,7 @@ public final class WireReader {
   private @Nullable Map<Integer, Object> shared;
   private @Nullable AliasCheck aliasCheck;
 
-  /** Is told of each part that has an alias, before {@code body} reads it. */
+  /** Called for each part that has an alias, before {@code body} reads the part. */
   public interface AliasCheck {
     void accept(String alias, MessageBody body) throws CodecException;
   }

@@ -110,8 +110,8 @@ public final class ReplyTypes {
   }
 
   /**
-   * Each message gives its reply types an alias, whoever else uses them. So what was stored or sent
-   * with that alias stays readable when another message begins to use the type.
+   * Adds an alias for a reply type that several messages use. Each message has its own alias for
+   * the type, so stored and sent replies stay readable when another message starts to use it.
    */
   private void addFurtherAlias(Need need) {
     Class<?> type = need.type();
