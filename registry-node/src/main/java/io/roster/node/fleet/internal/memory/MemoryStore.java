@@ -281,6 +281,7 @@ public final class MemoryStore implements WorkerStore {
                 .orElseGet(() -> StateChange.between(before, change.state())));
       }
     }
+    ownership.owner().ifPresent(owner -> command.setText(owner.name().value()));
     command.setValue(value).setAgain(change.isRepeat()).addAllMerged(change.merged());
     return new Request(Keys.partition(ownership.shard()), command.build());
   }

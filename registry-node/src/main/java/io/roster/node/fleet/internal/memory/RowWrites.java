@@ -52,7 +52,7 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
         record.accept(Facts.of(header));
       }
     }
-    if (header == null || header.getEpoch() != value.getEpoch() || !header.hasOwner()) {
+    if (header == null || !isOwners(command, header)) {
       return Result.FENCED;
     }
     if (isOfEarlierEra(value)) { // another node has begun this era
@@ -79,6 +79,13 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
       return versionOf(row) == value.getVersion() ? Result.DONE : Result.CONFLICT;
     }
     return put(command, row);
+  }
+
+  /** Two sides of a split can use the same term. A write of release 7 names no node. */
+  private static boolean isOwners(MemoryCommand write, ShardHeader header) {
+    return header.hasOwner()
+        && header.getEpoch() == write.getValue().getEpoch()
+        && (write.getText().isEmpty() || write.getText().equals(header.getOwner().getName()));
   }
 
   private boolean isOfEarlierEra(MemoryValue value) {

@@ -121,7 +121,9 @@ final class DirectorySync {
     hasRead = true;
     readNanos = host.nowNanos();
     directory.endReading(stored).forEach(this::onChanged);
-    if (directory.all().stream().filter(router::rewind).count() > 0) {
+    List<Ownership> rewound = directory.all().stream().filter(router::rewind).toList();
+    if (!rewound.isEmpty()) {
+      rewound.forEach(this::announceIfOpen);
       broadcast(new ShardMessage.Resend());
     }
   }

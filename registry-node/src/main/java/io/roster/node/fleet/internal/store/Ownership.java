@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param type the alias of its workers' type
  * @param generation tells a declared worker from earlier ones of its name; otherwise zero
- * @param term grows with each opening, and is never used twice. The tables and the frames call it
- *     {@code epoch}
+ * @param term grows with each opening. Only two sides of a split can use the same one. The tables
+ *     and the frames call it {@code epoch}
  * @param owner the node that has opened it; empty before that, and after a release
  */
 public record Ownership(

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.internal.LocalPartitions;
@@ -58,6 +59,17 @@ class MemoryStoreTest {
 
     assertThat(List.of(a.commit(write), a.commit(confirm))).containsOnly(Result.FENCED);
     assertThat(b.read(CART)).containsExactly("one");
+  }
+
+  @Test
+  void a_node_from_the_other_side_of_a_split_is_fenced_even_if_it_has_the_owners_term() {
+    Ownership own = a.change(CART, Kind.PUT, "").ownership();
+    Ownership rival = own.openedBy(new NodeId(new NodeName("b"), 1), own.term());
+    a.write(CART, "one");
+
+    var write = new Change(rival, CART, Kind.PUT, 0, ByteString.copyFromUtf8("other"), List.of());
+
+    assertThat(b.commit(write)).isEqualTo(Result.FENCED);
   }
 
   @Test
