@@ -144,7 +144,7 @@ public final class MessageTypes {
    * @throws ClassCastException if the codec does not have this interface
    */
   public <T> T unwrap(Class<T> internal) {
-    return internal.cast(local);
+    return internal.cast(internal == AliasTable.class ? table : local);
   }
 
   /** Registers types. Not thread-safe. */

@@ -62,6 +62,10 @@ public final class CollectionShape implements Shape {
     stateDefault = new CollectionTraits(CollectionKind.defaultFor(declared, true).orElseThrow());
   }
 
+  public Class<?> declared() {
+    return declared;
+  }
+
   public ValueCodec keys() {
     return keys;
   }

@@ -37,6 +37,7 @@ public final class ModuleSetup implements ModuleContext {
   private final Set<JobType<?, ?>> jobs = new LinkedHashSet<>();
   private final Map<Class<?>, Object> provided = new HashMap<>();
   private final Map<Class<?>, String> sectionOf = new HashMap<>();
+  private final Map<String, Class<?>> payloads = new LinkedHashMap<>();
   private final Sections sections;
 
   /** Messages wait until all modules have added their codecs. */
@@ -158,6 +159,8 @@ public final class ModuleSetup implements ModuleContext {
   public <A, R> ModuleContext function(
       RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body) {
     exports.function(function, body);
+    payloads.put("argument of function " + function.name(), function.argument());
+    payloads.put("result of function " + function.name(), function.result());
     return this;
   }
 
@@ -165,6 +168,7 @@ public final class ModuleSetup implements ModuleContext {
   public <A> ModuleContext process(
       ProcessType<A> type, RemoteFunction.Body<A, Startable<?>> factory) {
     exports.process(type, factory);
+    payloads.put("argument of process type " + type.name(), type.argument());
     return this;
   }
 
@@ -207,6 +211,11 @@ public final class ModuleSetup implements ModuleContext {
 
   public Map<String, Class<?>> messageClasses() {
     return classes;
+  }
+
+  /** The arguments and results of the exports, by their description. */
+  public Map<String, Class<?>> payloads() {
+    return payloads;
   }
 
   public Map<Class<?>, Object> provided() {

@@ -2,6 +2,7 @@ package io.roster.net.codec.internal.layout;
 
 import static java.util.Comparator.comparingInt;
 
+import com.google.common.collect.HashBiMap;
 import io.roster.net.codec.internal.CollectionShape;
 import io.roster.net.codec.internal.EnumCodec;
 import io.roster.net.codec.internal.MessageBody;
@@ -45,6 +46,15 @@ final class LayoutBuilder {
   static StateLayout layoutOf(MessageBody body) {
     var builder = new LayoutBuilder();
     return builder.build(builder.target(body));
+  }
+
+  /** A layout, and the codec or the slots from which each definition was derived. */
+  record Traced(StateLayout layout, Map<Reference, Object> sources) {}
+
+  static Traced trace(MessageBody body) {
+    var builder = new LayoutBuilder();
+    StateLayout layout = builder.build(builder.target(body));
+    return new Traced(layout, HashBiMap.create(builder.references).inverse());
   }
 
   /** The layout of a sealed interface that has only this variant. */

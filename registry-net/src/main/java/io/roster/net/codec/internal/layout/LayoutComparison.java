@@ -9,6 +9,7 @@ import io.roster.net.codec.internal.layout.StateLayout.Presence;
 import io.roster.net.codec.internal.layout.StateLayout.Reference;
 import io.roster.net.codec.internal.layout.StateLayout.Target;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,22 +46,60 @@ final class LayoutComparison {
   private final Queue<Step> pending = new ArrayDeque<>();
 
   /** {@code where} names the innermost component of the current type. */
-  private record Step(String where, Target before, Target now) {}
+  record Step(String where, Target before, Target now) {}
+
+  /** Two types in the same place of both layouts. {@code misfit} is null if they fit. */
+  record Match(Step step, @Nullable Misfit misfit) {}
+
+  /** Why a stored value would be misread. */
+  static final class Misfit extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    final String where;
+    final String change;
+    final String advice;
+
+    Misfit(String where, String change, String advice) {
+      super(where + ": " + change + "; " + advice, null, false, false);
+      this.where = where;
+      this.change = change;
+      this.advice = advice;
+    }
+  }
 
   private LayoutComparison(StateLayout stored, StateLayout current, String remedy) {
     this.stored = stored;
     this.current = current;
     this.remedy = remedy;
-    advice = "; append new components, keep the old numbers with @Field, or " + remedy;
+    advice = "append new components, keep the old numbers with @Field, or " + remedy;
   }
 
   static void requireReadable(String where, StateLayout stored, StateLayout current, String remedy)
       throws CodecException {
+    for (Match match : matches(where, stored, current, remedy)) {
+      Misfit misfit = match.misfit();
+      if (misfit != null) {
+        throw new CodecException(
+            CodecException.Kind.MALFORMED, String.valueOf(misfit.getMessage()));
+      }
+    }
+  }
+
+  /** The outer types come first. A misfit hides the rest of its type. */
+  static List<Match> matches(String where, StateLayout stored, StateLayout current, String remedy) {
     var comparison = new LayoutComparison(stored, current, remedy);
     comparison.add(where, stored.root(), current.root());
+    var matches = new ArrayList<Match>();
     while (!comparison.pending.isEmpty()) {
-      comparison.compare(comparison.pending.remove());
+      Step step = comparison.pending.remove();
+      try {
+        comparison.compare(step);
+        matches.add(new Match(step, null));
+      } catch (Misfit misfit) {
+        matches.add(new Match(step, misfit));
+      }
     }
+    return matches;
   }
 
   private void add(String where, Target before, Target now) {
@@ -69,7 +108,7 @@ final class LayoutComparison {
     }
   }
 
-  private void compare(Step step) throws CodecException {
+  private void compare(Step step) throws Misfit {
     if (step.before() instanceof BuiltInType before && step.now() instanceof BuiltInType now) {
       if (!before.isReadableAs(now)) {
         throw changedType(step);
@@ -110,8 +149,7 @@ final class LayoutComparison {
             || (type == BuiltInType.OBJECT && other.kind() == Kind.SEALED));
   }
 
-  private void compareFields(String outer, Definition before, Definition now)
-      throws CodecException {
+  private void compareFields(String outer, Definition before, Definition now) throws Misfit {
     if (before.kind() != Kind.TUPLE && now.kind() != Kind.TUPLE) {
       requireSameNumbers(before, now);
     }
@@ -125,18 +163,18 @@ final class LayoutComparison {
     }
   }
 
-  private void compareContent(String where, Content before, Content now) throws CodecException {
+  private void compareContent(String where, Content before, Content now) throws Misfit {
     boolean wasRepeated = before.presence() == Presence.REPEATED;
     boolean isRepeated = now.presence() == Presence.REPEATED;
     if (wasRepeated && !isRepeated) {
-      throw refusal(where + ": was stored as a collection or map, and is now one value" + advice);
+      throw new Misfit(where, "was stored as a collection or map, and is now one value", advice);
     }
     if (before.presence() == Presence.UNLESS_DEFAULT
         && now.presence() != Presence.UNLESS_DEFAULT
         && isEnum(stored, before.type())
         && isEnum(current, now.type())) {
-      throw refusal(
-          where + ": was stored as a plain enum, whose first constant would be lost" + advice);
+      throw new Misfit(
+          where, "was stored as a plain enum, whose first constant would be lost", advice);
     }
     boolean isPacked = before.type() instanceof BuiltInType array && array.isPacked(now.type());
     if (!(isPacked && isRepeated && !wasRepeated)) {
@@ -153,7 +191,7 @@ final class LayoutComparison {
    * A name has moved if its hash has left one number and arrived at another. A member that keeps
    * its name and number does neither, so its hash may collide with any other.
    */
-  private void requireSameNumbers(Definition before, Definition now) throws CodecException {
+  private void requireSameNumbers(Definition before, Definition now) throws Misfit {
     var departed = new HashMap<Integer, Member>();
     changed(before, now).forEach(member -> departed.put(member.hash(), member));
     for (Member member : changed(now, before)) {
@@ -161,12 +199,17 @@ final class LayoutComparison {
       if (old == null) {
         continue;
       }
-      throw refusal(
-          now.kind() == Kind.ENUM
-              ? "%s: was stored with ordinal %s, and now has ordinal %s; append new constants, or %s"
-                  .formatted(nameOf(now, member), old.number() - 1, member.number() - 1, remedy)
-              : "%s: was stored with number %s, and now has number %s%s"
-                  .formatted(nameOf(now, member), old.number(), member.number(), advice));
+      throw now.kind() == Kind.ENUM
+          ? new Misfit(
+              nameOf(now, member),
+              "was stored with ordinal %s, and now has ordinal %s"
+                  .formatted(old.number() - 1, member.number() - 1),
+              "append new constants, or " + remedy)
+          : new Misfit(
+              nameOf(now, member),
+              "was stored with number %s, and now has number %s"
+                  .formatted(old.number(), member.number()),
+              advice);
     }
   }
 
@@ -182,7 +225,7 @@ final class LayoutComparison {
         .toList();
   }
 
-  private static Map<Integer, Member> byNumber(Definition definition) {
+  static Map<Integer, Member> byNumber(Definition definition) {
     var members = new HashMap<Integer, Member>();
     definition.members().forEach(member -> members.put(member.number(), member));
     return members;
@@ -204,15 +247,16 @@ final class LayoutComparison {
     return definition.members().stream().collect(Collectors.groupingBy(Member::hash));
   }
 
-  private static String nameOf(Definition definition, Member member) {
+  static String nameOf(Definition definition, Member member) {
     return definition.name() + "." + member.name();
   }
 
-  private CodecException changedType(Step step) {
-    return refusal(
-        "%s: was stored with the type %s, and now has the type %s%s"
-            .formatted(
-                step.where(), label(stored, step.before()), label(current, step.now()), advice));
+  private Misfit changedType(Step step) {
+    return new Misfit(
+        step.where(),
+        "was stored with the type %s, and now has the type %s"
+            .formatted(label(stored, step.before()), label(current, step.now())),
+        advice);
   }
 
   private static String label(StateLayout layout, Target type) {
@@ -226,9 +270,5 @@ final class LayoutComparison {
             case SEALED -> "sealed interface";
           };
     };
-  }
-
-  private static CodecException refusal(String message) {
-    return new CodecException(CodecException.Kind.MALFORMED, message);
   }
 }

@@ -264,7 +264,7 @@ public final class ReplyTypes {
   }
 
   /** The type arguments, or the component of an array of objects. */
-  static List<Type> arguments(Type type) {
+  public static List<Type> arguments(Type type) {
     return switch (type) {
       case ParameterizedType generic -> List.of(generic.getActualTypeArguments());
       case WildcardType wildcard -> arguments(wildcard.getUpperBounds()[0]);
