@@ -60,7 +60,7 @@ class ArchiveIT {
 
     assertThat(Files.readAllLines(classes))
         .filteredOn(line -> line.contains(" io.roster."))
-        .anyMatch(line -> line.contains("io.roster.node.ModuleLoader"))
+        .anyMatch(line -> line.contains("io.roster.node.internal.ModuleLoader"))
         .noneMatch(line -> line.contains("io.roster.demo") || line.contains("io.roster.testkit"));
   }
 

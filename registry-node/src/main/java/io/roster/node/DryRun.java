@@ -25,6 +25,7 @@ import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.internal.Databases;
 import io.roster.node.internal.GossipSetup;
+import io.roster.node.internal.ModuleLoader;
 import io.roster.node.internal.SettingsReader;
 import io.roster.node.internal.StoreFile;
 import io.roster.node.internal.VoterDirectory;

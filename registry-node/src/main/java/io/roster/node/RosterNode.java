@@ -39,6 +39,7 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.http.internal.HttpPort;
+import io.roster.node.internal.ModuleLoader;
 import io.roster.node.internal.NameLoss;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodeServices;

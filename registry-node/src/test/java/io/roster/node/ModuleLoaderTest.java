@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.ModulePath;
+import io.roster.node.internal.ModuleLoader;
 import io.roster.worker.RosterModule;
 import java.io.File;
 import java.io.IOException;

@@ -185,7 +185,7 @@ final class LayoutChanges {
       Shape shape = current.shape(to, member);
       Member was = olds.remove(member.number());
       if (was == null) {
-        added(where, shape, fateOf(member, before, from, to));
+        added(where, shape, fateOf(member, old, from));
         continue;
       }
       Shape earlier = old.shape(from, was);
@@ -204,7 +204,7 @@ final class LayoutChanges {
     }
     for (Member was : olds.values()) {
       String where = before.kind() == Kind.TUPLE ? outer : nameOf(before, was);
-      removed(where, old.shape(from, was), fateOf(was, now, from, to));
+      removed(where, old.shape(from, was), fateOf(was, current, to));
     }
   }
 
@@ -216,15 +216,15 @@ final class LayoutChanges {
     REFUSED
   }
 
-  private Fate fateOf(Member member, Definition lacking, Reference from, Reference to) {
+  private Fate fateOf(Member member, LayoutPlaces reader, Reference lacking) {
     if (use != TypeUse.STATE) {
       return Fate.IGNORED;
     }
-    Member last = Iterables.getLast(lacking.members(), null);
+    Member last = Iterables.getLast(reader.definition(lacking).members(), null);
     if (last != null && member.number() < last.number()) {
       return Fate.DROPPED;
     }
-    return old.isElement(from) && current.isElement(to) ? Fate.REFUSED : Fate.KEPT;
+    return reader.isElement(lacking) ? Fate.REFUSED : Fate.KEPT;
   }
 
   private void added(String where, Shape shape, Fate fate) {

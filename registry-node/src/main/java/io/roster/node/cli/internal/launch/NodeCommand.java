@@ -22,6 +22,8 @@ import io.roster.node.quorum.internal.Tenure;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,9 @@ import picocli.CommandLine.Spec;
       "",
       "Options can also be set in a file or the environment: see reference.conf.",
       "--check exits with 0 if it finds nothing, with 2 for an invalid option or jar, and else with 1.",
+      "With --against, it exits with 0 if a deploy and its rollback are safe, 1 if calls or stored data break,"
+          + " 2 for an invalid option or jar, 3 if it needs two steps, and 4 if there is no rollback:",
+      "  roster node --check --module new.jar --against old.jar",
       "Three nodes on this machine:",
       "  roster node --name a --port 7001",
       "  roster node --name b --port 7002 --seeds 127.0.0.1:7001",
@@ -87,6 +92,14 @@ public final class NodeCommand implements RosterCommand {
   private boolean isCheck;
 
   @Option(
+      names = "--against",
+      paramLabel = "JAR",
+      description =
+          "With --check: only compare the types of --module with those of this deployed build, and"
+              + " tell whether a rolling deploy is safe. Both may be Spring Boot jars. Repeatable.")
+  private List<Path> oldJars = new ArrayList<>();
+
+  @Option(
       names = "--ready-within",
       paramLabel = "SECONDS",
       defaultValue = "60",
@@ -102,6 +115,9 @@ public final class NodeCommand implements RosterCommand {
   @Override
   public Integer call() throws InterruptedException {
     warnOfSystemProperties();
+    if (!oldJars.isEmpty()) {
+      return compare();
+    }
     if (isCheck) {
       return check();
     }
@@ -144,6 +160,22 @@ public final class NodeCommand implements RosterCommand {
     List<String> modules = options.map(it -> RosterNode.dryRun(it, preflight)).orElse(List.of());
     var report = CheckReport.of(options, modules, preflight, this::describeStores);
     println(json ? Json.line(report) : report.text());
+    return report.exitCode();
+  }
+
+  private int compare() {
+    if (!isCheck) {
+      throw CommandFailure.usage("option --against: expected --check with it, got: no --check");
+    }
+    var values = new HashMap<>(NodeFlags.values(spec, port));
+    values.putIfAbsent("roster.name", "check"); // a build server has no name for a node
+    var report =
+        AgainstReport.of(oldJars, OptionsReader.layered(config, System.getenv(), values).node());
+    if (json) {
+      println(Json.line(report));
+    } else {
+      report.print(spec.commandLine().getOut());
+    }
     return report.exitCode();
   }
 

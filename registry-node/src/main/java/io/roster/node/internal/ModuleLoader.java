@@ -1,4 +1,4 @@
-package io.roster.node;
+package io.roster.node.internal;
 
 import com.google.common.base.Throwables;
 import io.roster.core.internal.carrier.ContextLoader;
@@ -24,11 +24,11 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /** Finds modules on the class path and in jars. */
-final class ModuleLoader {
+public final class ModuleLoader {
 
   private ModuleLoader() {}
 
-  static List<RosterModule> fromClassPath() {
+  public static List<RosterModule> fromClassPath() {
     return load(RosterModule.class.getClassLoader());
   }
 
@@ -36,7 +36,7 @@ final class ModuleLoader {
    * Each value is a {@link ModulePath}. The class loaders are never closed, because module code may
    * run until the JVM exits.
    */
-  static List<RosterModule> fromJars(List<Path> values) {
+  public static List<RosterModule> fromJars(List<Path> values) {
     var modules = new ArrayList<RosterModule>();
     for (var value : values) {
       var path = ModulePath.of(value);
@@ -60,7 +60,7 @@ final class ModuleLoader {
   }
 
   /** Jars in folders are not scanned, because that would load every class of every library. */
-  private static List<RosterModule> fromPath(
+  public static List<RosterModule> fromPath(
       ModulePath path, ClassLoader loader, Consumer<LinkageError> skipped) {
     try (var _ = new ContextLoader(loader).enter()) {
       var listed =
@@ -82,7 +82,7 @@ final class ModuleLoader {
   }
 
   /** The loaders of the jars that {@link #fromJars} found these modules in. */
-  static List<URLClassLoader> loadersOf(List<RosterModule> modules) {
+  public static List<URLClassLoader> loadersOf(List<RosterModule> modules) {
     return modules.stream()
         .map(module -> module.getClass().getClassLoader())
         .filter(URLClassLoader.class::isInstance)
@@ -145,7 +145,7 @@ final class ModuleLoader {
     }
   }
 
-  private static URL url(Path jar) {
+  public static URL url(Path jar) {
     try {
       return jar.toUri().toURL();
     } catch (MalformedURLException e) {
