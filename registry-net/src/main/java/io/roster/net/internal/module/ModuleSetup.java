@@ -108,7 +108,7 @@ public final class ModuleSetup implements ModuleContext {
     missing.forEach(
         (messages, aliases) -> {
           try {
-            registerMessagesOf(aliases, messages);
+            registerMessagesOf(aliases.stream().distinct().toList(), messages);
           } catch (IllegalArgumentException e) {
             onRefusal.accept(e);
           }

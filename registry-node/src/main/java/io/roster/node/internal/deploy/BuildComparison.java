@@ -48,7 +48,7 @@ public final class BuildComparison {
     static Registered of(ModuleSetup setup) {
       return new Registered(
           index(setup.workerTypes(), WorkerType::alias),
-          index(setup.jobTypes(), JobType::name),
+          index(setup.jobTypes(), JobType::toString),
           new TreeMap<>(setup.messageClasses()),
           new TreeMap<>(setup.payloads()));
     }
@@ -233,23 +233,22 @@ public final class BuildComparison {
   }
 
   private void compareJobs() {
-    added(old.jobs, current.jobs).forEach(it -> add(SAFE, "job type " + it, "added", ""));
+    added(old.jobs, current.jobs).forEach(it -> add(SAFE, it, "added", ""));
     old.jobs.forEach(
         (name, before) -> {
           JobType<?, ?> now = current.jobs.get(name);
           if (now == null) {
             add(
                 BREAKS_STORED_DATA,
-                "job type " + name,
-                "removed, or its name changed, so no node runs its stored jobs",
-                "keep the type under this name until its jobs are done");
+                name,
+                "removed, or its alias changed, so no node runs its stored jobs",
+                "keep the type under this alias until its jobs are done");
             return;
           }
-          types.compare("input of job " + name, TypeUse.STORED, before.input(), now.input());
+          types.compare("input of " + name, TypeUse.STORED, before.input(), now.input());
           Optional<String> alias = old.aliasOf(before.messages());
           if (alias.isEmpty() || !alias.equals(current.aliasOf(now.messages()))) {
-            types.compare(
-                "result of job " + name, TypeUse.MESSAGE, before.messages(), now.messages());
+            types.compare("result of " + name, TypeUse.MESSAGE, before.messages(), now.messages());
           }
         });
   }

@@ -4,6 +4,8 @@ import io.roster.net.codec.internal.layout.TypeChange;
 import io.roster.net.codec.internal.layout.TypeChange.Verdict;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.node.config.internal.SettingValues;
+import io.roster.worker.JobType;
+import io.roster.worker.WorkerType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +40,9 @@ public record DeployReport(String compared, List<TypeChange> changes, List<Strin
     return new DeployReport(
         "worker types: %d, message types: %d, job types: %d"
             .formatted(
-                now.workerTypes().size(), now.messageClasses().size(), now.jobTypes().size()),
+                now.workerTypes().stream().map(WorkerType::alias).distinct().count(),
+                now.messageClasses().size(),
+                now.jobTypes().stream().map(JobType::name).distinct().count()),
         changes,
         Stream.of(old.unchecked(), current.unchecked(), result.unchecked())
             .flatMap(List::stream)

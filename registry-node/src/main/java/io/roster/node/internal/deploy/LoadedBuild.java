@@ -21,6 +21,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,7 @@ public final class LoadedBuild implements Closeable {
    */
   public void load(Path value) {
     try {
+      checkArgument(!value.toString().isBlank(), "expected a jar, got: an empty value");
       ModulePath path = ModulePath.of(value);
       Optional<BootJar> boot = Optional.empty();
       for (Path jar : path.namedJars()) {
@@ -132,6 +134,11 @@ public final class LoadedBuild implements Closeable {
     try (var _ = new ContextLoader(context).enter()) {
       var setup = ModuleSetup.of(modules, (section, type) -> read(reader, section, type));
       var _ = setup.messageTypes();
+      // As with a bean for each profile, or a @Bean method that another one calls.
+      var aliases = new HashSet<String>();
+      setup.workerTypes().stream()
+          .filter(type -> !aliases.add(type.alias()))
+          .forEach(type -> unchecked.add(type + ": all but its first registration"));
       return setup;
     } catch (RuntimeException | Error e) {
       throw refusal(e);

@@ -188,6 +188,10 @@ final class AgainstReportTest {
     assertThat(check(jar("String name"), old)).isZero();
     assertThat(out.toString()).containsPattern("safe +message note +added");
 
+    Path twice = pack(boot("String name", "if (cart != null) return cart.withRole(\"a\")"));
+    assertThat(check(old, twice)).as("%s", out).isZero();
+    assertThat(out.toString()).contains("worker type cart: all but its first registration");
+
     assertThat(check(old, pack(boot("String name", "database.getConnection()")))).isEqualTo(2);
     assertThat(out.toString())
         .contains("the new build", "shop.Shop.module", "DataSource.getConnection", "stand-ins");
@@ -224,6 +228,8 @@ final class AgainstReportTest {
 
     assertThat(check(folder.resolve("none.jar"), good)).isEqualTo(2);
     assertThat(out.toString()).contains("the old build (--against): expected a jar, got: no file");
+    assertThat(run("node", "--check", "--against", "", "--module=" + good)).isEqualTo(2);
+    assertThat(out.toString()).contains("got: an empty value");
     assertThat(check(good, text)).isEqualTo(2);
     assertThat(out.toString()).contains("the new build (--module): expected a readable jar");
     assertThat(check(empty, good)).isEqualTo(2);
