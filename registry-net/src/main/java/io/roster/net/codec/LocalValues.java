@@ -70,11 +70,13 @@ final class LocalValues implements LocalCodec<CodecException> {
       int bytesMax,
       @Nullable Function<Object, ?> onLoad)
       throws CodecException {
-    Snapshot known = snapshotOfKnown(type, state, previous, bytesMax, onLoad);
-    if (!(previous instanceof WiderState wider)) {
+    Snapshot last = previous instanceof PartlyKnown.Receiving it ? it.state() : previous;
+    Object message = previous instanceof PartlyKnown.Receiving it ? it.message() : null;
+    Snapshot known = snapshotOfKnown(type, state, last, bytesMax, onLoad);
+    if (!(last instanceof WiderState wider)) {
       return known;
     }
-    Snapshot whole = wider.next(known);
+    Snapshot whole = wider.next(known, state, onLoad != null, message);
     if (whole.size() > bytesMax) {
       throw new CodecException(
           Kind.LIMIT,

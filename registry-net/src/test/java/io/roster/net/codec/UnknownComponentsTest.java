@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,16 +87,46 @@ class UnknownComponentsTest {
 
   /** Loads the row as a worker does, whose handlers then return these states. */
   private Row change(Type type, Row row, Object... states) throws CodecException {
-    var _ = load(type, row);
-    Snapshot last = local.findUnknown(type, row.state(), row.layout()).orElse(null);
-    Row next = row;
+    var worker = new OldCode<Object>(type, row, false);
     for (Object state : states) {
-      last = local.snapshot(type, state, last, 9_000, null);
-      next =
+      worker.handle(null, _ -> state);
+    }
+    return worker.row;
+  }
+
+  /** A worker that has loaded a row. */
+  private final class OldCode<S> {
+    private final Type type;
+    private final boolean isCopy;
+    private S state;
+    private @Nullable Snapshot last;
+    private Row row;
+
+    @SuppressWarnings("unchecked")
+    OldCode(Type type, Row row, boolean isCopy) throws CodecException {
+      this.type = type;
+      this.row = row;
+      this.isCopy = isCopy;
+      state = (S) load(type, row);
+      last =
+          local
+              .findUnknown(type, row.state(), row.layout())
+              .map(it -> it.decodedAs(state, isCopy))
+              .orElse(null);
+    }
+
+    void handle(@Nullable Object message, UnaryOperator<S> handler) throws CodecException {
+      S next = handler.apply(state);
+      Snapshot basis =
+          message != null && last instanceof PartlyKnown wider
+              ? new PartlyKnown.Receiving(wider, message)
+              : last;
+      last = local.snapshot(type, next, basis, 9_000, isCopy ? it -> it : null);
+      state = next;
+      row =
           new Row(
               last.bytes(), last instanceof PartlyKnown it ? it.layout() : local.layoutOf(type));
     }
-    return next;
   }
 
   private static Arguments place(TypeToken<?> old, TypeToken<?> now, UnaryOperator<Object> wrap) {
@@ -236,6 +267,157 @@ class UnknownComponentsTest {
         .hasMessageContainingAll("$Old was stored with a component", "moving the record");
     Row released = change(OLD_ORDER, stored.withoutGuard(), new Draft<>(new Old(2)));
     assertThat(load(OLD_ORDER, change(OLD_ORDER, released, placed))).isEqualTo(placed);
+  }
+
+  record Address(String street, long number) {
+    Address next() {
+      return new Address(street, number + 1);
+    }
+  }
+
+  record Zipped(String street, long number, String zip) {}
+
+  record Homes<T>(T a, T b, Optional<T> spare, List<T> former) {
+    Homes(T a, T b) {
+      this(a, b, Optional.empty(), List.of());
+    }
+  }
+
+  private static final Type OLD_HOMES = new TypeToken<Homes<Address>>() {}.getType();
+  private static final Type NEW_HOMES = new TypeToken<Homes<Zipped>>() {}.getType();
+  private static final Zipped ELM = new Zipped("Elm", 1, "0150");
+  private static final Zipped OAK = new Zipped("Oak", 2, "9999");
+
+  private OldCode<Homes<Address>> homes(Zipped a, Zipped b) throws CodecException {
+    return new OldCode<>(OLD_HOMES, store(NEW_HOMES, new Homes<>(a, b)), false);
+  }
+
+  @Test
+  void unknown_values_follow_their_records_through_moves_and_updates() throws CodecException {
+    var worker = homes(ELM, OAK);
+
+    worker.handle(null, it -> new Homes<>(it.b(), it.a()));
+    assertThat(load(NEW_HOMES, worker.row)).isEqualTo(new Homes<>(OAK, ELM));
+
+    worker.handle(null, it -> new Homes<>(it.a().next(), it.b().next()));
+    worker.handle(null, it -> new Homes<>(it.b(), it.b(), Optional.of(it.a()), List.of()));
+    var elm = new Zipped("Elm", 2, "0150");
+    assertThat(load(NEW_HOMES, worker.row))
+        .isEqualTo(new Homes<>(elm, elm, Optional.of(new Zipped("Oak", 3, "9999")), List.of()));
+  }
+
+  @Test
+  void equal_records_are_told_apart() throws CodecException {
+    var twin = new Zipped("Elm", 1, "");
+    var worker = homes(ELM, twin);
+
+    worker.handle(null, it -> new Homes<>(it.b(), it.a()));
+
+    assertThat(load(NEW_HOMES, worker.row)).isEqualTo(new Homes<>(twin, ELM));
+  }
+
+  record Relocate(List<Address> choices) {}
+
+  @Test
+  void a_record_from_the_message_or_a_list_gets_no_value_of_the_one_it_replaces()
+      throws CodecException {
+    local = LayoutChangesTest.local(MessageTypes.builder().register("m", Relocate.class).build());
+    var ash = new Zipped("Ash", 7, "");
+    Row stored = store(NEW_HOMES, new Homes<>(ELM, OAK, Optional.empty(), List.of(ash)));
+    var worker = new OldCode<Homes<Address>>(OLD_HOMES, stored, false);
+    var message = new Relocate(List.of(new Address("Fir", 3)));
+
+    worker.handle(message, it -> new Homes<>(message.choices().getFirst(), it.former().getFirst()));
+
+    assertThat(load(NEW_HOMES, worker.row)).isEqualTo(new Homes<>(new Zipped("Fir", 3, ""), ash));
+  }
+
+  private static Arguments doubt(String name, UnaryOperator<Homes<Address>> handler) {
+    return Arguments.of(name, handler);
+  }
+
+  static Stream<Arguments> doubts() {
+    var other = new Address("Fir", 3);
+    return Stream.of(
+        doubt("new where one has moved away", it -> new Homes<>(it.a().next(), it.a())),
+        doubt("swapped and one changed", it -> new Homes<>(it.b().next(), it.a())),
+        doubt("swapped and both changed", it -> new Homes<>(it.b().next(), it.a().next())),
+        doubt("into a list", it -> new Homes<>(it.b(), it.b(), it.spare(), List.of(it.a()))),
+        doubt("also in a list", it -> new Homes<>(it.a(), it.b(), it.spare(), List.of(it.a()))),
+        doubt(
+            "changed into a list",
+            it -> new Homes<>(other, it.b(), it.spare(), List.of(it.a().next()))));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("doubts")
+  void a_change_that_leaves_the_owner_of_a_value_in_doubt_fails(
+      String name, UnaryOperator<Homes<Address>> handler) throws CodecException {
+    var worker = homes(ELM, OAK);
+
+    assertThatThrownBy(() -> worker.handle(null, handler))
+        .hasMessageContainingAll("$Address was stored with a component", "another record");
+
+    var released = new OldCode<Homes<Address>>(OLD_HOMES, worker.row.withoutGuard(), false);
+    released.handle(null, handler);
+    assertThat(load(NEW_HOMES, released.row)).asString().doesNotContain("0150", "9999");
+  }
+
+  @Test
+  void numbers_that_trade_places_are_an_update_except_in_a_stored_form() throws CodecException {
+    Type old = new TypeToken<Two<Old, Old>>() {}.getType();
+    Type now = new TypeToken<Two<New, New>>() {}.getType();
+    Row stored = store(now, new Two<>(newer(10), blank(0)));
+    var traded = new Two<>(new Old(0), new Old(10));
+    var form = new OldCode<Object>(old, stored, true);
+
+    assertThat(load(now, change(old, stored, traded))).isEqualTo(new Two<>(newer(0), blank(10)));
+    assertThatThrownBy(() -> form.handle(null, _ -> traded)).hasMessageContaining("another record");
+    form.handle(null, _ -> new Two<>(new Old(0), new Old(0)));
+    assertThat(load(now, form.row)).isEqualTo(new Two<>(newer(0), blank(0)));
+  }
+
+  @Test
+  void a_value_does_not_move_between_places_that_newer_code_gives_different_classes()
+      throws CodecException {
+    Type now = new TypeToken<Two<Counted, Dated>>() {}.getType();
+    Row stored = store(now, new Two<>(new Counted(1, 7), new Dated(2, LocalDate.EPOCH)));
+    var worker =
+        new OldCode<Two<Old, Old>>(new TypeToken<Two<Old, Old>>() {}.getType(), stored, false);
+
+    assertThatThrownBy(() -> worker.handle(null, it -> new Two<>(it.second(), it.first())))
+        .hasMessageContaining("another record");
+  }
+
+  private PartlyKnown unknownOf(Row row) throws CodecException {
+    return local.findUnknown(OLD_HOMES, row.state(), row.layout()).orElseThrow();
+  }
+
+  @Test
+  void values_in_other_places_prevent_a_merge_unless_release_7_has_stored_them()
+      throws CodecException {
+    Row ours = store(NEW_HOMES, new Homes<>(ELM, OAK));
+    Row theirs = store(NEW_HOMES, new Homes<>(OAK, ELM));
+
+    assertThat(unknownOf(theirs).addsNothingTo(unknownOf(ours))).isFalse();
+    assertThat(unknownOf(theirs.withoutGuard()).addsNothingTo(unknownOf(ours))).isTrue();
+  }
+
+  record Shelf<T>(List<T> items) {}
+
+  record NotedShelf<T>(List<T> items, String removed) {}
+
+  @Test
+  void a_row_of_release_7_is_guarded_once_code_with_a_new_component_stores_it()
+      throws CodecException {
+    Type first = new TypeToken<NotedShelf<Old>>() {}.getType();
+    Type second = new TypeToken<Shelf<Old>>() {}.getType();
+    Type third = new TypeToken<Shelf<New>>() {}.getType();
+    Row released = store(first, new NotedShelf<>(List.of(new Old(1)), "x")).withoutGuard();
+
+    Row filled = change(third, released, new Shelf<>(List.of(newer(1))));
+
+    assertThatThrownBy(() -> change(second, filled)).hasMessageContaining("no component number 2");
   }
 
   record Counted(long count, long millis) {}

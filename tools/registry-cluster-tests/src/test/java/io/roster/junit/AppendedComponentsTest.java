@@ -26,6 +26,8 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +127,68 @@ class AppendedComponentsTest {
       roll(cluster, nodes);
 
       assertThat(visit(cluster, "").orElseThrow()).isEqualTo(kept(3));
+    }
+  }
+
+  record Pair<T>(T a, T b) {}
+
+  /** Swaps the two homes, or replaces the first with that of the message. */
+  record Change(String order, Optional<OldHome> home, ReplyTo<String> reply) {}
+
+  record OldPairs() implements Worker<Pair<OldHome>, Change> {
+    @Override
+    public Pair<OldHome> initialState() {
+      return new Pair<>(new OldHome(""), new OldHome(""));
+    }
+
+    @Override
+    public Next<Pair<OldHome>> handle(Change change, Pair<OldHome> it) {
+      change.reply().reply(it.toString());
+      return Next.proceed(
+          switch (change.order()) {
+            case "swap" -> new Pair<>(it.b(), it.a());
+            case "shift" -> new Pair<>(new OldHome("Bern"), it.a());
+            default -> new Pair<>(change.home().orElseThrow(), it.b());
+          });
+    }
+  }
+
+  record NewPairs() implements Worker<Pair<NewHome>, Change> {
+    @Override
+    public Pair<NewHome> initialState() {
+      return new Pair<>(new NewHome("", ""), new NewHome("", ""));
+    }
+
+    @Override
+    public Next<Pair<NewHome>> handle(Change change, Pair<NewHome> it) {
+      change.reply().reply(it.toString());
+      return Next.proceed(new Pair<>(new NewHome("Oslo", "0150"), new NewHome("Riga", "1050")));
+    }
+  }
+
+  @Test
+  void values_follow_their_records_also_after_a_message_has_failed() {
+    var old = WorkerType.perId("pair", OldPairs.class, _ -> new OldPairs());
+    var now = WorkerType.perId("pair", NewPairs.class, _ -> new NewPairs());
+    var type = new AtomicReference<WorkerType<?, Change, String>>(now);
+    RosterModule pairs = context -> context.worker(type.get());
+    try (var cluster = TestCluster.start(1, RosterCluster.DATABASE, pairs)) {
+      var rome = Optional.of(new OldHome("Rome"));
+      Function<String, CallResult<String>> call =
+          order ->
+              cluster.worker(type.get(), "ada").call(it -> new Change(order, rome, it), TIMEOUT);
+      var _ = call.apply("fill").orElseThrow();
+      type.set(old);
+      cluster.restartAll();
+
+      assertThat(failureOf(call.apply("shift"))).asString().contains("another record");
+      var _ = call.apply("swap").orElseThrow();
+      var _ = call.apply("replace").orElseThrow();
+
+      type.set(now);
+      cluster.restartAll();
+      assertThat(call.apply("read").orElseThrow())
+          .isEqualTo(new Pair<>(new NewHome("Rome", ""), new NewHome("Oslo", "0150")).toString());
     }
   }
 

@@ -30,7 +30,8 @@ public interface LocalCodec<E extends Exception> {
    * @param previous its immutable parts are not encoded again. If it is {@link PartlyKnown}, so is
    *     the result, which has its unknown components
    * @param onLoad user code that will receive the loaded value; it is tried on a copy
-   * @throws E if the state cannot be loaded or is larger than {@code bytesMax}
+   * @throws E if the state cannot be loaded, is larger than {@code bytesMax}, or has no sure place
+   *     for an unknown component
    */
   Snapshot snapshot(
       Type type,

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,20 +29,37 @@ final class LayoutUnion {
   private final StateLayout current;
   private final List<Pair> pairs = new ArrayList<>();
   private final Map<Pair, Reference> references = new HashMap<>();
+  private boolean hasNewComponents;
 
   private LayoutUnion(StateLayout stored, StateLayout current) {
     this.stored = stored;
     this.current = current;
   }
 
-  static StateLayout of(StateLayout stored, StateLayout current) {
+  /**
+   * @param hasNewComponents whether the current layout has one that the stored layout lacks
+   * @param splitsAClass whether the stored layout has different types where the current one has the
+   *     same, so that a value may mean something else in another place
+   */
+  record Result(StateLayout layout, boolean hasNewComponents, boolean splitsAClass) {}
+
+  static Result of(StateLayout stored, StateLayout current) {
     var union = new LayoutUnion(stored, current);
     Target root = union.known(stored.root(), current.root());
     var definitions = new ArrayList<Definition>();
     while (definitions.size() < union.pairs.size()) {
       definitions.add(union.join(union.pairs.get(definitions.size())));
     }
-    return new StateLayout(root, definitions);
+    List<Definition> matched =
+        union.pairs.stream()
+            .filter(it -> it.before() != null)
+            .map(Pair::now)
+            .filter(Objects::nonNull)
+            .toList();
+    return new Result(
+        new StateLayout(root, definitions),
+        union.hasNewComponents,
+        Set.copyOf(matched).size() < matched.size());
   }
 
   private Target known(@Nullable Target before, Target now) {
@@ -83,6 +102,7 @@ final class LayoutUnion {
               .map(it -> it.content().type())
               .findFirst()
               .orElse(null);
+      hasNewComponents |= old == null;
       members.add(retyped(member, known(old, member.content().type())));
     }
     int knownCount = members.size();

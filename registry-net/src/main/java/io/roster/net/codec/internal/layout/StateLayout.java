@@ -24,12 +24,16 @@ record StateLayout(Target root, List<Definition> definitions) {
    * record needs no guard.
    */
   StateLayout guarded() {
-    if (!hasType(type -> type instanceof Reference || type == BuiltInType.OBJECT)) {
+    if (isFlat()) {
       return this;
     }
     var all = new ArrayList<>(definitions);
     all.add(GUARD);
     return new StateLayout(root, all);
+  }
+
+  boolean isFlat() {
+    return !hasType(type -> type instanceof Reference || type == BuiltInType.OBJECT);
   }
 
   boolean isGuarded() {

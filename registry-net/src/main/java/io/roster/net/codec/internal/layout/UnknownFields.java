@@ -1,5 +1,6 @@
 package io.roster.net.codec.internal.layout;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The fields of an encoded record that its class lacks, and those of the records in it.
@@ -45,12 +47,28 @@ record UnknownFields(
     return values;
   }
 
-  /**
-   * Adds these fields to a record that this code has encoded.
-   *
-   * @param homeless gets those whose record is no longer in its place
-   */
-  ByteString addTo(ByteString known, List<UnknownFields> homeless) throws IOException {
+  UnknownFields nested(String ofVariant, int number) {
+    return variant.equals(ofVariant) ? nested.getOrDefault(number, NONE) : NONE;
+  }
+
+  /** Adds the classes that have a value here which {@code other} lacks in the same place. */
+  void addOwnersBeyond(UnknownFields other, Set<String> owners) {
+    if (hasValue && !own.equals(other.own)) {
+      owners.add(owner);
+    }
+    nested.forEach((number, inner) -> inner.addOwnersBeyond(other.nested(variant, number), owners));
+  }
+
+  /** Without the fields of these classes. */
+  UnknownFields without(Set<String> owners) {
+    var rest = Map.copyOf(Maps.transformValues(nested, inner -> inner.without(owners)));
+    return owners.contains(owner)
+        ? new UnknownFields(owner, ByteString.EMPTY, false, variant, rest)
+        : new UnknownFields(owner, own, hasValue, variant, rest);
+  }
+
+  /** Adds these fields to a record that this code has encoded, and that has all their places. */
+  ByteString addTo(ByteString known) throws IOException {
     ByteString result = ByteString.EMPTY;
     int copied = 0;
     var missing = new HashSet<>(nested.keySet());
@@ -59,23 +77,18 @@ record UnknownFields(
       int tag = in.readTag();
       int number = WireFormat.getTagFieldNumber(tag);
       UnknownFields inner = nested.get(number);
-      if (!variant.isEmpty() && number == 1) {
-        if (!in.readString().equals(variant)) {
-          break;
-        }
-      } else if (inner == null) {
+      if (inner == null) {
         in.skipField(tag);
       } else {
         result = result.concat(known.substring(copied, in.getTotalBytesRead()));
         int size = in.readRawVarint32();
         in.skipRawBytes(size);
         copied = in.getTotalBytesRead();
-        ByteString whole = inner.addTo(known.substring(copied - size, copied), homeless);
+        ByteString whole = inner.addTo(known.substring(copied - size, copied));
         result = result.concat(varint(whole.size())).concat(whole);
         missing.remove(number);
       }
     }
-    missing.forEach(number -> homeless.add(nested.get(number)));
     return result.concat(known.substring(copied)).concat(own);
   }
 

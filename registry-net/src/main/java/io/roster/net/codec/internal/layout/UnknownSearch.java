@@ -1,7 +1,5 @@
 package io.roster.net.codec.internal.layout;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
@@ -38,14 +36,12 @@ final class UnknownSearch {
   /**
    * @param fields those that have a fixed place
    * @param inElement describes an unknown value that has none
-   * @param records how often each class occurs, by {@link UnknownFields#owner}
    */
-  record Result(UnknownFields fields, Optional<String> inElement, Multiset<String> records) {}
+  record Result(UnknownFields fields, Optional<String> inElement) {}
 
   private final AliasTable table;
   private final ByteString bytes;
   private final CodedInputStream in;
-  private final Multiset<String> records = HashMultiset.create();
 
   /** A record inside another of its type is a link of a chain or a tree, and so an element. */
   private final Set<RecordCodec> enclosing = new HashSet<>();
@@ -62,7 +58,7 @@ final class UnknownSearch {
       throws CodecException, IOException {
     var search = new UnknownSearch(table, state);
     UnknownFields fields = search.content(body, false);
-    return new Result(fields, Optional.ofNullable(search.inElement), search.records);
+    return new Result(fields, Optional.ofNullable(search.inElement));
   }
 
   private UnknownFields content(ValueCodec codec, boolean isElement)
@@ -81,7 +77,6 @@ final class UnknownSearch {
   private UnknownFields record(RecordCodec record, boolean isElement)
       throws CodecException, IOException {
     String name = record.type().getName();
-    records.add(name);
     boolean isOutermost = enclosing.add(record);
     UnknownFields found = fields(name, record.slots(), isElement || !isOutermost);
     if (isOutermost) {

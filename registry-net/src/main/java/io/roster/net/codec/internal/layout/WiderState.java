@@ -1,16 +1,21 @@
 package io.roster.net.codec.internal.layout;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.protobuf.ByteString;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.CodecException.Kind;
 import io.roster.net.codec.internal.MessageBody;
+import io.roster.net.codec.internal.layout.RecordSearch.Place;
 import io.roster.net.codec.internal.type.AliasTable;
 import io.roster.net.internal.codec.PartlyKnown;
 import io.roster.net.internal.codec.Snapshot;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,23 +28,53 @@ public final class WiderState implements PartlyKnown {
       "; run the code that has stored it or, if the component was removed, drop its values with"
           + " withVersion and withMigration";
 
-  /** What all snapshots since the load have in common. */
-  private record Source(AliasTable table, MessageBody body, ByteString layout, boolean isGuarded) {
+  /**
+   * What all snapshots since the load have in common.
+   *
+   * @param owners the classes that have unknown values
+   * @param isOfRelease7 whether those may be of removed components, which must fail nothing
+   * @param allowsMoves whether a value means the same in each place of its class
+   */
+  private record Source(
+      AliasTable table,
+      MessageBody body,
+      ByteString layout,
+      Set<String> owners,
+      boolean isOfRelease7,
+      boolean allowsMoves) {
 
-    UnknownSearch.Result search(ByteString state) throws CodecException, IOException {
-      return UnknownSearch.of(table, body, state);
+    RecordSearch.Result recordsOf(Object state, boolean isCopy) throws CodecException {
+      return RecordSearch.of(table, owners, body, state, isCopy);
+    }
+
+    List<Place> recordsIn(@Nullable Object message) {
+      if (message == null || table.find(message.getClass()) == null) {
+        return List.of();
+      }
+      try {
+        var found = RecordSearch.of(table, owners, table.dynamic(), message, false);
+        return Stream.concat(found.fixed().stream(), found.elements().stream()).toList();
+      } catch (CodecException | RuntimeException | StackOverflowError e) {
+        return List.of(); // a message within a node need not be encodable
+      }
     }
   }
 
   private final Source source;
   private final UnknownFields unknown;
+  private final RecordSearch.@Nullable Result records;
   private final @Nullable Snapshot known;
   private final ByteString bytes;
 
   private WiderState(
-      Source source, UnknownFields unknown, @Nullable Snapshot known, ByteString bytes) {
+      Source source,
+      UnknownFields unknown,
+      RecordSearch.@Nullable Result records,
+      @Nullable Snapshot known,
+      ByteString bytes) {
     this.source = source;
     this.unknown = unknown;
+    this.records = records;
     this.known = known;
     this.bytes = bytes;
   }
@@ -64,10 +99,20 @@ public final class WiderState implements PartlyKnown {
       if (found.fields().isEmpty()) {
         return Optional.empty();
       }
-      StateLayout both = LayoutUnion.of(stored, type.layout());
-      ByteString described = LayoutFormat.write(stored.isGuarded() ? both.guarded() : both);
-      var source = new Source(table, type.body(), described, stored.isGuarded());
-      return Optional.of(new WiderState(source, found.fields(), null, state));
+      LayoutUnion.Result both = LayoutUnion.of(stored, type.layout());
+      // Code that lacks a new component must not drop it.
+      boolean isGuarded = stored.isGuarded() || both.hasNewComponents();
+      var owners = new HashSet<String>();
+      found.fields().addOwnersBeyond(UnknownFields.NONE, owners);
+      var source =
+          new Source(
+              table,
+              type.body(),
+              LayoutFormat.write(isGuarded ? both.layout().guarded() : both.layout()),
+              Set.copyOf(owners),
+              !stored.isGuarded() && !stored.isFlat(),
+              !both.splitsAClass());
+      return Optional.of(new WiderState(source, found.fields(), null, null, state));
     } catch (IOException e) {
       throw new CodecException(Kind.MALFORMED, "the state is damaged: " + e.getMessage(), e);
     }
@@ -87,51 +132,56 @@ public final class WiderState implements PartlyKnown {
     return (1 << 29) | (unknown.values().hashCode() >>> 4);
   }
 
-  /** The snapshot that follows this one, given that of its known components. */
+  @Override
+  public PartlyKnown decodedAs(Object state, boolean isCopy) {
+    try {
+      return new WiderState(source, unknown, source.recordsOf(state, isCopy), known, bytes);
+    } catch (CodecException e) {
+      return this; // the next snapshot reports it
+    }
+  }
+
+  /**
+   * The snapshot that follows this one.
+   *
+   * @param nowKnown the known components of {@code state}
+   * @param isCopy whether {@code state} is a stored form
+   */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
-  public WiderState next(Snapshot nowKnown) throws CodecException {
+  public WiderState next(Snapshot nowKnown, Object state, boolean isCopy, @Nullable Object message)
+      throws CodecException {
     if (nowKnown == known) {
       return this;
     }
+    RecordSearch.Result after = source.recordsOf(state, isCopy);
+    Succession.Result moved =
+        Succession.of(
+            requireNonNullElse(records, after), unknown, after, source.recordsIn(message));
+    if (!source.allowsMoves()) {
+      moved.fields().addOwnersBeyond(unknown, moved.doubts());
+    }
+    if (!moved.doubts().isEmpty() && !source.isOfRelease7()) {
+      throw new CodecException(
+          Kind.NOT_ENCODABLE,
+          moved.doubts().first()
+              + " was stored with a component that this code does not know, and could lose it or"
+              + " give it to another record by moving the record"
+              + REMEDY);
+    }
+    UnknownFields fields = moved.fields().without(moved.doubts());
     try {
-      var homeless = new ArrayList<UnknownFields>();
-      ByteString whole = unknown.addTo(nowKnown.bytes(), homeless);
-      return new WiderState(
-          source, homeless.isEmpty() ? unknown : without(homeless, whole), nowKnown, whole);
+      return new WiderState(source, fields, after, nowKnown, fields.addTo(nowKnown.bytes()));
     } catch (IOException e) {
       throw new IllegalStateException("invariant: an encoded state can be parsed", e);
     }
   }
 
-  /**
-   * Unknown values end with their record. But if the state has as many records of that class as
-   * before, the handler may have moved the record, and expects it to stay whole.
-   */
-  private UnknownFields without(List<UnknownFields> homeless, ByteString whole)
-      throws CodecException, IOException {
-    UnknownSearch.Result before = source.search(bytes);
-    UnknownSearch.Result after = source.search(whole);
-    for (UnknownFields fields : homeless) {
-      for (UnknownFields.Value lost : fields.values()) {
-        String owner = lost.owner();
-        int left = after.records().count(owner);
-        if (source.isGuarded() && left > 0 && left >= before.records().count(owner)) {
-          throw new CodecException(
-              Kind.NOT_ENCODABLE,
-              owner
-                  + " was stored with a component that this code does not know, and would lose by"
-                  + " moving the record"
-                  + REMEDY);
-        }
-      }
-    }
-    return after.fields();
-  }
-
   @Override
   public boolean addsNothingTo(Snapshot other) {
-    UnknownFields theirs = other instanceof WiderState wider ? wider.unknown : UnknownFields.NONE;
-    return theirs.values().containsAll(unknown.values());
+    var added = new HashSet<String>();
+    unknown.addOwnersBeyond(
+        other instanceof WiderState it ? it.unknown : UnknownFields.NONE, added);
+    return added.isEmpty() || source.isOfRelease7();
   }
 
   @Override

@@ -80,7 +80,7 @@ public final class ConvertedCodec implements ValueCodec {
     return fromForm(converted);
   }
 
-  private Object toForm(Object value) throws CodecException {
+  public Object toForm(Object value) throws CodecException {
     Class<?> type = conversion.type();
     if (isBuiltIn && value.getClass() != type && !type.isSealed()) {
       throw new CodecException(

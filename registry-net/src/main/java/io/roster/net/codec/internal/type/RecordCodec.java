@@ -125,7 +125,7 @@ public final class RecordCodec implements MessageBody {
     return copies == null ? value : construct(copies);
   }
 
-  private @Nullable Object[] parts(Object record) throws CodecException {
+  public @Nullable Object[] parts(Object record) throws CodecException {
     var parts = new @Nullable Object[components.length];
     for (int i = 0; i < parts.length; i++) {
       parts[i] = get(components[i], record);

@@ -14,6 +14,7 @@ import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
+import io.roster.net.internal.codec.PartlyKnown;
 import io.roster.node.fleet.internal.codec.ConstantCode;
 import io.roster.node.fleet.internal.codec.EmptyState;
 import io.roster.node.fleet.internal.codec.MessageCodec;
@@ -43,6 +44,12 @@ public final class UserServer<S, M, A> {
 
   /** Null before the first start, and always if the type stores no state. */
   private @Nullable StateSnapshot snapshot;
+
+  /** The same state, which also knows the instance that each unknown component belongs to. */
+  private @Nullable StateSnapshot basis;
+
+  /** The message whose result is not yet accepted; null unless there are unknown components. */
+  private @Nullable Object received;
 
   UserServer(MessageCodec codec, WorkerType<S, M, A> type, CallerPort callers) {
     this.codec = codec;
@@ -76,6 +83,7 @@ public final class UserServer<S, M, A> {
   /** Sets the last good state. {@link #rollBack} or {@link #start} must follow. */
   void revertTo(@Nullable StateSnapshot earlier) {
     snapshot = earlier;
+    basis = earlier;
   }
 
   /**
@@ -118,6 +126,11 @@ public final class UserServer<S, M, A> {
   Next<S> handle(Object item, Consumer<SendResult> onWrongType) throws Exception {
     GenServer<S, M> started = requireNonNull(server);
     S current = requireNonNull(state);
+    if (basis != null
+        && basis.encoded instanceof PartlyKnown
+        && item instanceof Signal.Message it) {
+      received = it.body();
+    }
     Next<S> next;
     if (!(item instanceof Signal.Message message)) {
       next = started.handleSignal((ServerSignal) item, current);
@@ -169,6 +182,8 @@ public final class UserServer<S, M, A> {
         } else if (differs(requireNonNull(before), after)) {
           throw new ChangeGate.Refused(refusal.get());
         }
+        basis = after;
+        received = null;
       } catch (CodecException e) {
         String advice = e.kind() == CodecException.Kind.LIMIT ? " (withStateBytesMax)" : "";
         throw new IllegalStateException(
@@ -188,10 +203,10 @@ public final class UserServer<S, M, A> {
 
   /** A state that was stored under a higher limit can still be read, and can shrink. */
   private StateSnapshot capture(S next) throws CodecException {
-    StateSnapshot previous = snapshot;
+    StateSnapshot previous = basis;
     int bytesMax = Math.max(type.stateBytesMax(), previous == null ? 0 : previous.size());
     try {
-      return codec.snapshot(type, next, previous, bytesMax);
+      return codec.snapshot(type, next, previous, bytesMax, received);
     } catch (CodecException e) {
       if (previous == null || e.kind() != CodecException.Kind.LIMIT) {
         throw e;
@@ -201,7 +216,7 @@ public final class UserServer<S, M, A> {
       if (bytesBefore <= bytesMax) {
         throw e;
       }
-      return codec.snapshot(type, next, previous, bytesBefore);
+      return codec.snapshot(type, next, previous, bytesBefore, received);
     }
   }
 
@@ -212,7 +227,8 @@ public final class UserServer<S, M, A> {
       state = null;
       try {
         S loaded = codec.decodeState(type, good, callers::onRestored);
-        codec.requireKeepable(type, good);
+        basis = codec.basisOf(type, good, loaded);
+        received = null;
         state = loaded;
       } catch (CodecException e) {
         throw new IllegalStateException("its state cannot be loaded: " + e.getMessage(), e);
@@ -243,11 +259,14 @@ public final class UserServer<S, M, A> {
   void adopt(StateSnapshot later) throws CodecException {
     S next = codec.decodeState(type, later, callers::onRestored);
     StateSnapshot before = snapshot;
-    snapshot = later; // for its unknown components
+    StateSnapshot basisBefore = basis;
+    basis = codec.basisOf(type, later, next);
+    snapshot = later;
     try {
       accept(next);
     } catch (RuntimeException e) {
       snapshot = before;
+      basis = basisBefore;
       throw e;
     }
   }

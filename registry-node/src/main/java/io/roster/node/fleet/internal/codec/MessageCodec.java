@@ -184,33 +184,53 @@ public final class MessageCodec {
     return local.isolate(value);
   }
 
+  /** Captures a state that no message has changed. */
+  public <S> StateSnapshot snapshot(
+      WorkerType<S, ?, ?> type, S state, @Nullable StateSnapshot previous, int bytesMax)
+      throws CodecException {
+    return snapshot(type, state, previous, bytesMax, null);
+  }
+
   /**
    * Captures a state.
    *
-   * @param previous the last snapshot of this worker, whose unknown components are kept
+   * @param previous the last snapshot of this worker or the result of {@link #basisOf}, whose
+   *     unknown components are kept
+   * @param message what has caused the change
    * @throws CodecException if the state cannot be loaded or is larger than {@code bytesMax}
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
   public <S> StateSnapshot snapshot(
-      WorkerType<S, ?, ?> type, S state, @Nullable StateSnapshot previous, int bytesMax)
+      WorkerType<S, ?, ?> type,
+      S state,
+      @Nullable StateSnapshot previous,
+      int bytesMax,
+      @Nullable Object message)
       throws CodecException {
     var form = type.form();
-    Object stored;
-    try {
-      stored = form.to().apply(state);
-    } catch (RuntimeException e) {
-      throw new CodecException(
-          CodecException.Kind.NOT_ENCODABLE, "converting it to its stored form failed: " + e, e);
-    }
-    Snapshot before = previous == null ? null : withUnknown(type, previous);
+    Object stored = storedFormOf(type, state);
+    Snapshot before = previous == null ? null : previous.encoded;
     var onLoad = form.from() == Function.identity() ? null : form.from();
-    Snapshot now = local.snapshot(form.type(), stored, before, bytesMax, onLoad);
+    Snapshot basis =
+        message != null && before instanceof PartlyKnown it
+            ? new PartlyKnown.Receiving(it, message)
+            : before;
+    Snapshot now = local.snapshot(form.type(), stored, basis, bytesMax, onLoad);
     if (previous != null && now == before) {
       return previous;
     }
     UnaryOperator<Object> reload = loaded -> form.to().apply(form.from().apply(loaded));
     local.checkLosses(form.type(), now, replies::replyTo, reload);
     return new StateSnapshot(now);
+  }
+
+  private static <S> Object storedFormOf(WorkerType<S, ?, ?> type, S state) throws CodecException {
+    try {
+      return type.form().to().apply(state);
+    } catch (RuntimeException e) {
+      throw new CodecException(
+          CodecException.Kind.NOT_ENCODABLE, "converting it to its stored form failed: " + e, e);
+    }
   }
 
   /** A migration drops the components that its class lacks. */
@@ -226,9 +246,18 @@ public final class MessageCodec {
     return state.encoded;
   }
 
-  /** Throws if storing this state again, which has been decoded, would lose a part of it. */
-  public void requireKeepable(WorkerType<?, ?, ?> type, StateSnapshot state) throws CodecException {
-    var _ = withUnknown(type, state);
+  /**
+   * The {@code previous} of the next snapshot, after {@code stored} was decoded as {@code state}.
+   *
+   * @throws CodecException if storing the state again would lose a part of it
+   */
+  @SuppressWarnings("ReferenceEquality") // there is one identity function
+  public <S> StateSnapshot basisOf(WorkerType<S, ?, ?> type, StateSnapshot stored, S state)
+      throws CodecException {
+    boolean isCopy = type.form().from() != Function.identity();
+    return withUnknown(type, stored) instanceof PartlyKnown wider
+        ? new StateSnapshot(wider.decodedAs(storedFormOf(type, state), isCopy))
+        : stored;
   }
 
   /** Throws if a merge function would not see all that {@code theirs} adds to {@code ours}. */
@@ -266,7 +295,8 @@ public final class MessageCodec {
   /** The same state, as this code encodes it. */
   public <S> ByteString encodeAgain(WorkerType<S, ?, ?> type, StateSnapshot state)
       throws CodecException {
-    return snapshot(type, decodeState(type, state), state, Integer.MAX_VALUE).bytes();
+    S decoded = decodeState(type, state);
+    return snapshot(type, decoded, basisOf(type, state, decoded), Integer.MAX_VALUE).bytes();
   }
 
   public <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state) throws CodecException {
