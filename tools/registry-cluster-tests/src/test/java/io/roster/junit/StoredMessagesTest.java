@@ -56,6 +56,10 @@ class StoredMessagesTest {
     record Other(int right, int left) implements Extended {}
   }
 
+  sealed interface Older {
+    record Ship(int crates, int dock) implements Older {}
+  }
+
   private static final First SHIP = new First.Ship(3, 7);
   private static final Duration HOUR = Duration.ofHours(1);
 
@@ -64,6 +68,8 @@ class StoredMessagesTest {
   private volatile Consumer<WorkerContext> onAsk = _ -> {};
 
   interface FirstPort extends Worker<Integer, First> {}
+
+  interface OlderPort extends Worker<Integer, Older> {}
 
   interface SwappedPort extends Worker<Integer, Swapped> {}
 
@@ -149,6 +155,27 @@ class StoredMessagesTest {
     cluster.advance(Duration.ofMinutes(2));
 
     assertThat(handled).containsExactly(other);
+  }
+
+  @Test
+  void a_send_of_an_unknown_variant_waits_for_newer_code_and_is_not_overtaken() {
+    var other = new First.Other(1, 2);
+    store(
+        it -> {
+          it.send(first, "riga", other);
+          it.send(first, "riga", SHIP);
+        });
+    var older = port(OlderPort.class, String.class);
+    deploy(older);
+    var _ = cluster.node().fleet().start("riga", older, "");
+    deploy(older.withRetries(1, HOUR));
+    cluster.advance(Duration.ofMinutes(65));
+    assertThat(handled).isEmpty();
+
+    deploy(first);
+    cluster.advance(Duration.ofMinutes(2));
+
+    assertThat(handled).containsExactly(other, SHIP);
   }
 
   @Test

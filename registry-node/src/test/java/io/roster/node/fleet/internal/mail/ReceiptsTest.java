@@ -158,4 +158,18 @@ class ReceiptsTest extends MailboxFixture {
     assertThat(mailbox.takeDue()).isEmpty();
     assertThat(mailbox.mail().dead()).map(DeadLetter::id).containsExactly(new UUID(7, 1));
   }
+
+  @Test
+  void an_unknown_message_counts_no_attempt_until_it_is_a_day_old() {
+    long number = START * 1_000 + 1;
+
+    while (host.deadLetters.isEmpty()) {
+      var post = new Post(address(), 7, number, 0, host.now, "other", TEXT, 1);
+      assertThat(mailbox.admit(post)).isTrue();
+      mailbox.failUnknown("unknown");
+      host.now += answerTo(post) instanceof Answer answer ? answer.millis() : 0;
+    }
+
+    assertThat(Duration.ofMillis(host.now - START).toMinutes()).isBetween(24 * 60L, 25 * 60L);
+  }
 }
