@@ -150,7 +150,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     WorkerRef<Object> to = GlobalRef.of(parts.system(), fleet, name);
     if (once.isPresent()) {
 
-      to = JsonCall.worker(fleet, once.get(), name).withKey(JsonCall.key("$admin", key));
+      to = call.withKey(JsonCall.worker(fleet, once.get(), name), JsonCall.key("$admin", key));
     }
     var body = new LinkedHashMap<String, Object>();
     int status = 200;

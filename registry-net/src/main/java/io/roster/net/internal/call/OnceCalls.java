@@ -1,8 +1,10 @@
 package io.roster.net.internal.call;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Comparators;
+import com.google.common.hash.Hashing;
 import io.roster.core.identity.Alias;
 import io.roster.core.internal.pace.Doubling;
 import io.roster.core.process.ProcessSystem;
@@ -62,7 +64,19 @@ public final class OnceCalls {
 
   /** A reference whose calls are repeated through {@code plain}, which must take any message. */
   public <M> WorkerRef<M> wrap(WorkerRef<Object> plain) {
-    return new OnceRef<>(plain, this, "");
+    return new OnceRef<>(plain, this, "", 0);
+  }
+
+  /**
+   * Like {@link WorkerRef#withKey}, for a message that was read from {@code text}. A repeat with
+   * the same text is recognised, whatever another node reads from it.
+   */
+  public static <M> WorkerRef<M> withKey(WorkerRef<M> ref, String key, String text) {
+    WorkerRef<M> keyed = ref.withKey(key);
+    int hash = Hashing.murmur3_32_fixed().hashString(text, UTF_8).asInt();
+    return keyed instanceof OnceRef<M> once
+        ? new OnceRef<>(once.plain(), once.calls(), key, hash)
+        : keyed;
   }
 
   /** The result of a client's attempt. A {@link CallFailure} alone has no room for the code. */
@@ -80,6 +94,7 @@ public final class OnceCalls {
   final class Series<R> {
     private final String worker;
     private final String key;
+    private final int text;
     private final Function<ReplyTo<R>, ?> build;
     private final Duration timeout;
     private final long startNanos = System.nanoTime();
@@ -92,9 +107,10 @@ public final class OnceCalls {
     private int repeats;
     private boolean mayHaveRun;
 
-    Series(String worker, String key, Function<ReplyTo<R>, ?> build, Duration timeout) {
+    Series(String worker, String key, int text, Function<ReplyTo<R>, ?> build, Duration timeout) {
       this.worker = worker;
       this.key = key;
+      this.text = text;
       this.build = build;
       this.timeout = Comparators.max(Duration.ZERO, timeout);
       deadlineMillis = clock.millis() + Comparators.min(this.timeout, OnceCall.SPAN_MAX).toMillis();
@@ -146,7 +162,7 @@ public final class OnceCalls {
               key,
               body,
               ReplyTo.of(system, alias),
-              key.isEmpty() ? 0 : local.callersFingerprint(body));
+              key.isEmpty() ? 0 : OnceCall.fingerprint(local.callersFingerprint(body), text));
       first = original == null ? call : original;
       return call;
     }

@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Repeats the calls of another reference until they have a reply. Thread-safe.
  *
  * @param key empty for none
+ * @param text see {@link OnceCall#fingerprint(long, int)}
  */
-record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key) implements WorkerRef<M> {
+record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key, int text)
+    implements WorkerRef<M> {
 
   @Override
   public String name() {
@@ -38,12 +40,12 @@ record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key) implemen
         "expected a key of 1 to %s characters of valid text, got: %s characters",
         OnceCall.KEY_CHARS_MAX,
         other.length());
-    return new OnceRef<>(plain, calls, other);
+    return new OnceRef<>(plain, calls, other, 0);
   }
 
   @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
-    var series = calls.new Series<R>(name(), key, request, timeout);
+    var series = calls.new Series<R>(name(), key, text, request, timeout);
     try {
       while (true) {
         Optional<CallResult<R>> result =
@@ -64,7 +66,7 @@ record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key) implemen
   @Override
   public <R> CompletableFuture<CallResult<R>> callAsync(
       Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
-    var call = new Pending<>(calls.new Series<R>(name(), key, request, timeout));
+    var call = new Pending<>(calls.new Series<R>(name(), key, text, request, timeout));
     try {
       call.attempt();
     } catch (RuntimeException | Error e) {

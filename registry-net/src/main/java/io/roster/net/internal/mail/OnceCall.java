@@ -17,7 +17,8 @@ import java.util.List;
  * @param key empty if the caller has given none
  * @param replyTo follows the body, because the last handle in a message counts as its caller's
  * @param fingerprint of the body as its caller has it, since the worker's code may see fewer or
- *     more components. Zero without a key, and from release 7
+ *     more components. It is in the low half. The high half is that of the text from which the
+ *     caller has read the body, if any. Zero without a key, and from release 7
  */
 public record OnceCall(
     long caller,
@@ -44,6 +45,17 @@ public record OnceCall(
         "expected at most %s open calls and a key of at most %s characters",
         OPEN_MAX,
         KEY_CHARS_MAX);
+  }
+
+  /** Joins the halves of a {@link #fingerprint}. {@code text} is zero if there is none. */
+  public static long fingerprint(long body, int text) {
+    return body == 0 ? 0 : ((long) text << Integer.SIZE) | Integer.toUnsignedLong((int) body);
+  }
+
+  /** Two versions of an application can read the same text as different bodies. */
+  public boolean hasSameRequestAs(long other) {
+    long text = fingerprint >>> Integer.SIZE;
+    return (int) fingerprint == (int) other || (text != 0 && text == other >>> Integer.SIZE);
   }
 
   /** Takes the place of a reply. Unlike an exit of the worker's process, it ends the repeats. */

@@ -17,7 +17,7 @@ class OnceCallsTest {
   private static boolean isRepeated(CallResult<String> attempt) {
     try (var system = ProcessSystem.local("caller")) {
       var calls = new OnceCalls(system, MessageTypes.standard(), InstantSource.system());
-      var call = calls.new Series<String>("cart/1", "", _ -> "add", Duration.ofHours(1));
+      var call = calls.new Series<String>("cart/1", "", 0, _ -> "add", Duration.ofHours(1));
       return call.judge(attempt).isEmpty();
     }
   }

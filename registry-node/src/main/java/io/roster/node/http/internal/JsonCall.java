@@ -11,6 +11,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.http.internal.HttpFailure.Code;
 import io.roster.worker.WorkerRef;
@@ -62,6 +63,11 @@ public final class JsonCall {
       // The limits of the decoder do not apply to a recipient on this node.
     }
     return messages.read(type, json, Optional.of(replyTo));
+  }
+
+  /** {@code key} is from {@link #key}. */
+  public WorkerRef<Object> withKey(WorkerRef<Object> worker, String key) {
+    return OnceCalls.withKey(worker, key, type + "\n" + json);
   }
 
   /** Without a handle, the message would run and its call would time out. */

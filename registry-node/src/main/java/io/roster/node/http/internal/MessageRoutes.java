@@ -119,7 +119,8 @@ public final class MessageRoutes {
     call.requireReplyHandle();
     Object reply =
         HttpFailure.valueOf(
-            withKey(request, to).call(call::message, timeout(request)), "call " + to.ref.name());
+            withKey(request, to, call).call(call::message, timeout(request)),
+            "call " + to.ref.name());
     request.respond(200, Map.of("reply", JsonCall.write(reply, messages::writeReply)));
   }
 
@@ -131,7 +132,7 @@ public final class MessageRoutes {
     request.respond(202, Map.of());
   }
 
-  private static WorkerRef<Object> withKey(PortRequest request, Recipient to) {
+  private static WorkerRef<Object> withKey(PortRequest request, Recipient to, JsonCall call) {
     String key = request.context().header(JsonCall.KEY_HEADER);
     if (key == null) {
       return to.ref;
@@ -144,7 +145,7 @@ public final class MessageRoutes {
       throw Code.KEY_UNSUPPORTED.expected(
           "a worker with withExactlyOnce() for an Idempotency-Key", to.ref.name());
     }
-    return to.ref.withKey(JsonCall.key(request.token().name(), key));
+    return call.withKey(to.ref, JsonCall.key(request.token().name(), key));
   }
 
   /** The full name of the message. That of a worker may be given by the name of its class. */

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -240,6 +241,51 @@ class HttpCallsIT {
               assertThat(post(other, worker + "/Pay", "{\"cents\":5}")).isEqualTo(first);
               assertThat(total(worker)).isEqualTo(10);
             });
+  }
+
+  sealed interface Newer {
+    record Pay(int cents, ReplyTo<Outcome> reply, String note) implements Newer {}
+  }
+
+  record NewerTill() implements GenServer<Integer, Newer> {
+    @Override
+    public Init<Integer> init(ProcessContext self) {
+      return Init.ok(0);
+    }
+
+    @Override
+    public Next<Integer> handle(Newer message, Integer total) {
+      var pay = (Newer.Pay) message;
+      pay.reply().reply(new Accepted(total + pay.cents()));
+      return Next.proceed(total + pay.cents());
+    }
+  }
+
+  @Test
+  void a_repeat_is_recognised_although_only_one_of_its_nodes_knows_a_field() throws Exception {
+    var newer = WorkerType.perId("till", NewerTill.class, _ -> new NewerTill()).withExactlyOnce();
+    try (var fresh = RosterNode.start(options("fresh"), newer);
+        var stale =
+            RosterNode.start(
+                options("stale")
+                    .withSeeds(List.of(HostPort.of(fresh.gossipAddress())))
+                    .withWeight(0),
+                module)) {
+      Function<RosterNode, PortUser> at =
+          node ->
+              new PortUser(
+                      client,
+                      "http://" + HostPort.of(node.httpAddress().orElseThrow()),
+                      user.headers())
+                  .with("Idempotency-Key", "k");
+      String path = "workers/till/noted/Pay";
+      String body = "{\"cents\":5,\"note\":\"tip\"}";
+
+      var first = post(at.apply(fresh), path, body).get("reply");
+
+      assertThat(post(at.apply(stale), path, body).get("reply")).isEqualTo(first);
+      post(at.apply(fresh), path, body.replace("tip", "fee")).isRefusal(422, "key_reused");
+    }
   }
 
   @Test

@@ -82,7 +82,7 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
     /** A node or client of release 7 leaves only the {@code fingerprint} from the worker's node. */
     boolean hasOtherRequest(OnceCall call, long fingerprint) {
       if (callersRequest != 0 && call.fingerprint() != 0) {
-        return callersRequest != call.fingerprint();
+        return !call.hasSameRequestAs(callersRequest);
       }
       return request != 0 && request != fingerprint;
     }
