@@ -202,6 +202,35 @@ class ReplyIdentityTest {
         types("b", AskOutcome.class).register("a", AskEvent.class));
   }
 
+  record Name(String text, String title) {}
+
+  record Person(String first, String last) {}
+
+  sealed interface Answer {
+    record Label(String text, String title) implements Answer {}
+  }
+
+  record AskName(ReplyTo<Name> to) {}
+
+  record AskPerson(ReplyTo<Person> to) {}
+
+  record AskLabel(ReplyTo<Answer.Label> to) {}
+
+  @Test
+  void a_reply_that_has_become_a_variant_of_another_name_is_refused() throws CodecException {
+    var old = types("a", AskName.class).build();
+    var now = types("a", AskLabel.class).register("answers", Answer.class).build();
+    var renamed = types("a", AskPerson.class).build();
+    Encoded sent = now.encode(new Answer.Label("Ada", ""));
+
+    assertThatThrownBy(() -> old.decodeReply(sent.type(), sent.value(), Name.class, NO_REPLIES))
+        .hasMessageContainingAll("Name", "\"Label\"", "@WireName");
+    for (String last : List.of("Lovelace", "hi", "")) {
+      assertThat(read(renamed, new Person("Ada", last), old, Name.class))
+          .isEqualTo(new Name("Ada", last));
+    }
+  }
+
   @Test
   void a_value_without_a_declared_type_stays_readable_when_its_class_gets_another_user()
       throws CodecException {

@@ -1,10 +1,11 @@
 package io.roster.net.codec.internal.type;
 
 import com.google.common.reflect.TypeToken;
-import com.google.protobuf.ByteString;
+import com.google.protobuf.WireFormat;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.internal.AliasEntry;
 import io.roster.net.codec.internal.WireReader;
+import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * the value is read as the declared type.
  */
 public final class DeclaredReply {
+
+  private static final Pattern CLASS_NAME = Pattern.compile("[A-Z]\\w{0,63}");
 
   private final AliasTable table;
   private final TypeToken<?> type;
@@ -62,8 +66,7 @@ public final class DeclaredReply {
       byAlias.put(alias, entry);
       return entry;
     }
-    entry =
-        ReplyTypes.isMessage(raw) && !table.isConverted(raw) ? asDeclared(alias, in.peek()) : null;
+    entry = ReplyTypes.isMessage(raw) && !table.isConverted(raw) ? asDeclared(alias, in) : null;
     return entry != null ? entry : table.entryOf(alias);
   }
 
@@ -81,13 +84,23 @@ public final class DeclaredReply {
    * A variant travels under the alias of its sealed interface, unless the sender has given it one
    * of its own. That too depends on the sender's other messages, so either form can arrive.
    */
-  private @Nullable AliasEntry asDeclared(String alias, ByteString value) {
-    String written = SealedCodec.variantNameIn(value);
+  private @Nullable AliasEntry asDeclared(String alias, WireReader in) throws CodecException {
+    String written = SealedCodec.variantNameIn(in.peek());
     if (!raw.isInterface() || !raw.isSealed()) {
       AliasEntry own = entryOf(raw).orElse(null);
-      return own != null && own.alias().equals(written)
-          ? asVariant.computeIfAbsent(own, DeclaredReply::soleVariant)
-          : own;
+      if (own == null || written == null) {
+        return own;
+      }
+      if (own.alias().equals(written)) {
+        return asVariant.computeIfAbsent(own, DeclaredReply::soleVariant);
+      }
+      if (own.body() instanceof RecordCodec record && isVariant(record, written, in)) {
+        throw new CodecException(
+            CodecException.Kind.UNKNOWN_TYPE,
+            "expected the reply %s, got: the variant \"%s\"; keep a former name with @WireName"
+                .formatted(own.alias(), written));
+      }
+      return own;
     }
     List<AliasEntry> variants = variants();
     return variants.stream()
@@ -96,6 +109,27 @@ public final class DeclaredReply {
         .findFirst()
         .or(() -> entryOf(raw))
         .orElse(null);
+  }
+
+  /**
+   * A record that begins with a string can have the form of a variant. It counts as one if the
+   * string could name a class, and the next field could be the whole record.
+   */
+  private static boolean isVariant(RecordCodec record, String name, WireReader in) {
+    if (!CLASS_NAME.matcher(name).matches()) {
+      return false;
+    }
+    try {
+      var trial = new WireReader(in.peek(), in.replies(), WireReader.Source.MESSAGE);
+      trial.in().skipField(trial.in().readTag());
+      var unusedTag = trial.in().readTag();
+      var unusedLimit = trial.begin();
+      int first = WireFormat.getTagFieldNumber(trial.peek().newCodedInput().readTag());
+      var unusedValue = record.readBody(trial);
+      return first == 0 || record.slots().find(first) != null;
+    } catch (CodecException | IOException e) {
+      return false;
+    }
   }
 
   private List<AliasEntry> variants() {
