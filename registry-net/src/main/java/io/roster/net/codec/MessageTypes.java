@@ -133,6 +133,15 @@ public final class MessageTypes {
     return local.codecOf(type);
   }
 
+  /**
+   * Whether {@code alias} is registered.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public boolean has(String alias) {
+    return table.find(alias) != null;
+  }
+
   /** Throws unless {@code alias} is registered. */
   public void require(String alias) throws CodecException {
     var unused = table.entryOf(alias);

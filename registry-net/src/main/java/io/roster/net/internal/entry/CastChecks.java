@@ -1,11 +1,15 @@
 package io.roster.net.internal.entry;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.roster.core.identity.Destination;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessSystem;
@@ -18,6 +22,7 @@ import io.roster.net.wire.ClientMessage.Operation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentMap;
 
 /**
  * Finds out whether the type of a client's cast is registered, because nothing tells the client if
@@ -25,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>If this node lacks the type, it sends a copy of the message to the receiver's node, as a call
  * to a name that no process has. That node decodes the message first, so it either refuses the type
- * or reports the missing process.
+ * or reports the missing process. Other casts of that type share the answer.
  */
 final class CastChecks {
   private static final ProcessName NOBODY = new ProcessName("$nobody");
@@ -38,52 +43,108 @@ final class CastChecks {
   private static final CompletableFuture<Optional<CallFailure>> PASSED =
       completedFuture(Optional.empty());
 
-  private record TypeOn(NodeName node, String alias) {}
+  /** The incarnation is zero if the receiver is a name on the node. */
+  private record TypeOn(NodeName node, long incarnation, String alias) {}
 
-  private final ProcessSystem system;
+  /** Sends the copy. */
+  interface Probe {
+    CompletableFuture<Request.Outcome> send(
+        Operation.Deliver message, NodeName host, Duration budget);
+  }
+
+  private final NodeName self;
   private final MessageTypes types;
-  private final Cache<TypeOn, Boolean> known =
-      CacheBuilder.newBuilder().maximumSize(KNOWN_MAX).expireAfterWrite(KNOWN_TIME).build();
+  private final Probe probe;
+
+  /** The refusal of each type, also while it is awaited. */
+  private final ConcurrentMap<TypeOn, CompletableFuture<Optional<CallFailure>>> answers;
 
   CastChecks(ProcessSystem system, MessageTypes types) {
-    this.system = system;
-    this.types = types;
+    this(
+        system.node().name(),
+        types,
+        Ticker.systemTicker(),
+        (message, host, budget) -> send(system, message, host, budget));
   }
 
-  /** Also empty if {@code host} gives no answer: sending then has its own failure. */
+  CastChecks(NodeName self, MessageTypes types, Ticker ticker, Probe probe) {
+    this.self = self;
+    this.types = types;
+    this.probe = probe;
+    Cache<TypeOn, CompletableFuture<Optional<CallFailure>>> cache =
+        CacheBuilder.newBuilder()
+            .ticker(ticker)
+            .maximumSize(KNOWN_MAX)
+            .expireAfterWrite(KNOWN_TIME)
+            .build();
+    answers = cache.asMap();
+  }
+
+  /** Also empty if the receiver's node gives no answer: sending then has its own failure. */
   CompletableFuture<Optional<CallFailure>> refusalOf(
-      Operation.Deliver message, NodeName host, Duration budget) {
+      Operation.Deliver message, Destination receiver, Duration budget) {
+    if (types.has(message.type())) {
+      return PASSED;
+    }
+    NodeName host = receiver.nodeName();
+    if (host.equals(self)) {
+      return completedFuture(Optional.of(new CallFailure.NotEncodable(complaintOf(message))));
+    }
+    var type =
+        new TypeOn(
+            host, receiver instanceof Pid pid ? pid.node().incarnation() : 0, message.type());
+    var known = answers.get(type);
+    if (known == null) {
+      var answer = new CompletableFuture<Optional<CallFailure>>();
+      known = answers.putIfAbsent(type, answer);
+      if (known == null) {
+        return probe.send(message, host, budget).thenApply(it -> note(type, message, it, answer));
+      }
+    }
+    return known.isDone()
+        ? known
+        : known.copy().completeOnTimeout(Optional.empty(), budget.toMillis(), MILLISECONDS);
+  }
+
+  /** Returns the refusal of the copied message. One for its content says nothing of the type. */
+  private Optional<CallFailure> note(
+      TypeOn type,
+      Operation.Deliver message,
+      Request.Outcome outcome,
+      CompletableFuture<Optional<CallFailure>> answer) {
+    Optional<CallFailure> refusal =
+        outcome instanceof Request.Outcome.Refused(SendResult.NotEncodable why)
+            ? Optional.of(CallFailure.of(why))
+            : Optional.empty();
+    Optional<CallFailure> ofType =
+        refusal.filter(
+            it ->
+                it instanceof CallFailure.NotEncodable(String why)
+                    && why.contains(complaintOf(message)));
+    if (ofType.isEmpty() && !(outcome instanceof Request.Outcome.ServerEnded)) {
+      answers.remove(type, answer);
+    }
+    answer.complete(ofType);
+    return refusal;
+  }
+
+  /** What each node says that lacks the type. */
+  private String complaintOf(Operation.Deliver message) {
     try {
       types.require(message.type());
-      return PASSED;
+      throw new IllegalStateException("invariant: this node lacks the type");
     } catch (CodecException e) {
-      return host.equals(system.node().name())
-          ? completedFuture(
-              Optional.of(new CallFailure.NotEncodable(String.valueOf(e.getMessage()))))
-          : ask(message, host, budget);
+      return String.valueOf(e.getMessage());
     }
   }
 
-  private CompletableFuture<Optional<CallFailure>> ask(
-      Operation.Deliver message, NodeName host, Duration budget) {
-    var type = new TypeOn(host, message.type());
-    if (known.getIfPresent(type) != null) {
-      return PASSED;
-    }
-    var refusal = new CompletableFuture<Optional<CallFailure>>();
+  private static CompletableFuture<Request.Outcome> send(
+      ProcessSystem system, Operation.Deliver message, NodeName host, Duration budget) {
+    var outcome = new CompletableFuture<Request.Outcome>();
     var request = Request.of(system);
-    request.whenDone(
-        outcome -> {
-          if (outcome instanceof Request.Outcome.ServerEnded) {
-            known.put(type, true);
-          }
-          refusal.complete(
-              outcome instanceof Request.Outcome.Refused(SendResult.NotEncodable why)
-                  ? Optional.of(CallFailure.of(why))
-                  : Optional.empty());
-        });
+    request.whenDone(outcome::complete);
     var copy = new Encoded(message.type(), message.value(), Optional.of(request.alias()));
     request.expiringAfter(budget).send(new Named(NOBODY, host), copy);
-    return refusal;
+    return outcome;
   }
 }

@@ -140,7 +140,7 @@ final class Delivery {
       forwardInOrder(owner);
       return;
     }
-    var check = node.casts.refusalOf(message, owner.nodeName(), remaining());
+    var check = node.casts.refusalOf(message, owner, remaining());
     Destination to = route == null ? owner : anywhere();
     var unused =
         check.thenAcceptAsync(

@@ -238,7 +238,7 @@ public final class AliasTable {
     return start.replaceAll("[^ -~]", "?");
   }
 
-  @Nullable AliasEntry find(String alias) {
+  public @Nullable AliasEntry find(String alias) {
     AliasEntry entry = byAlias.get(alias);
     if (entry != null
         || !alias.endsWith(ARRAY)
