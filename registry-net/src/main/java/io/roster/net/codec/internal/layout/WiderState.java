@@ -154,8 +154,8 @@ public final class WiderState implements PartlyKnown {
       return this;
     }
     RecordSearch.Result after = source.recordsOf(state, isCopy);
-    Succession.Result moved =
-        Succession.of(
+    RecordHeirs.Result moved =
+        RecordHeirs.of(
             requireNonNullElse(records, after), unknown, after, source.recordsIn(message));
     if (!source.allowsMoves()) {
       moved.fields().addOwnersBeyond(unknown, moved.doubts());

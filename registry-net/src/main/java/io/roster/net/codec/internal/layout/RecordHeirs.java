@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * place. A new record that may as well stem from another one puts its class in doubt.
  */
 @SuppressWarnings({"ReferenceEquality", "IdentityHashMapUsage"}) // equal records are not the same
-final class Succession {
+final class RecordHeirs {
 
   /**
    * @param fields by their new places
@@ -54,7 +54,7 @@ final class Succession {
 
   private final SortedSet<String> doubts = new TreeSet<>();
 
-  private Succession() {}
+  private RecordHeirs() {}
 
   /** {@code received} are the records of the message that has caused the change. */
   static Result of(
@@ -62,7 +62,7 @@ final class Succession {
       UnknownFields unknown,
       RecordSearch.Result after,
       List<Place> received) {
-    var it = new Succession();
+    var it = new RecordHeirs();
     var root = new Former(before.root(), unknown);
     it.index(root);
     received.forEach(place -> it.foreign.add(place.value));
@@ -123,7 +123,7 @@ final class Succession {
     }
     List<Former> same = formers.get(now.value);
     if (same != null) {
-      if (same.stream().map(Succession::valuesOf).distinct().count() > 1) {
+      if (same.stream().map(RecordHeirs::valuesOf).distinct().count() > 1) {
         doubts.add(now.owner);
       }
       return same.getFirst();
