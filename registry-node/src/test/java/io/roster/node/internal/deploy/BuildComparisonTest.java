@@ -74,6 +74,12 @@ final class BuildComparisonTest {
 
   record NotedShelves(Map<String, OneNoted> shelves) {}
 
+  record Stock(Map<Noted, Long> stock) {}
+
+  record ShortStock(Map<Item, Long> stock) {}
+
+  record GappedStock(Map<Gapped, Long> stock) {}
+
   record Chain(int value, Optional<Chain> next) {}
 
   record NotedChain(int value, Optional<NotedChain> next, String note) {}
@@ -344,5 +350,16 @@ final class BuildComparisonTest {
         .containsExactly(
             "state of cart: the fields of protobuf messages",
             "state of cart: values that are declared as Object");
+  }
+
+  @Test
+  void a_component_that_one_build_lacks_in_the_key_of_a_map_is_not_safe() {
+    var shorter = ModuleSetup.of(List.of(context -> context.message("stock", ShortStock.class)));
+    var longer = ModuleSetup.of(List.of(context -> context.message("stock", Stock.class)));
+    var whole = ModuleSetup.of(List.of(storing(Stock.class)));
+    var gapped = ModuleSetup.of(List.of(storing(GappedStock.class)));
+
+    assertThat(BuildComparison.of(shorter, longer).verdict()).isEqualTo(SAFE_ONLY_IN_TWO_STEPS);
+    assertThat(BuildComparison.of(whole, gapped).verdict()).isEqualTo(BREAKS_STORED_DATA);
   }
 }

@@ -213,16 +213,18 @@ final class LayoutChanges {
     IGNORED,
     KEPT,
     DROPPED,
+    /** Keys that differ only in the value become one key. */
+    MERGED,
     REFUSED
   }
 
   private Fate fateOf(Member member, LayoutPlaces reader, Reference lacking) {
     if (use != TypeUse.STATE) {
-      return Fate.IGNORED;
+      return reader.isKey(lacking) ? Fate.MERGED : Fate.IGNORED;
     }
     Member last = Iterables.getLast(reader.definition(lacking).members(), null);
     if (last != null && member.number() < last.number()) {
-      return Fate.DROPPED;
+      return reader.isKey(lacking) ? Fate.MERGED : Fate.DROPPED;
     }
     return reader.isElement(lacking) ? Fate.REFUSED : Fate.KEPT;
   }
@@ -241,6 +243,12 @@ final class LayoutChanges {
           where,
           "added in a gap between the numbers, so the old build drops its value",
           "give it a higher number than all others");
+    } else if (fate == Fate.MERGED) {
+      add(
+          Harm.OLD_FAILS_ON_NEW_VALUES,
+          where,
+          "added to the key of a map, so the old build loses entries that differ only in it",
+          "first deploy it and leave it empty, and then deploy code that fills it");
     } else if (fate != Fate.REFUSED) {
       add(Harm.NONE, where, "added as " + type, "");
     } else if (ShapeChange.canBeUnwritten(shape)) {
@@ -266,6 +274,12 @@ final class LayoutChanges {
           where,
           "removed from an element, so the new build refuses a worker that has a value in it",
           migration);
+    } else if (fate == Fate.MERGED) {
+      add(
+          Harm.NEW_FAILS,
+          where,
+          "removed from the key of a map, so the new build loses entries that differ only in it",
+          orElse("keep it"));
     } else if (!ShapeChange.hasDefault(shape)) {
       add(Harm.OLD_FAILS, where, "removed, but the old build requires it", orElse("keep it"));
     } else if (fate == Fate.KEPT) {

@@ -28,6 +28,7 @@ final class LayoutPlaces {
 
   private final LayoutBuilder.Traced traced;
   private final Supplier<Set<Reference>> elements = Suppliers.memoize(this::findElements);
+  private final Supplier<Set<Reference>> keys = Suppliers.memoize(this::findKeys);
 
   LayoutPlaces(MessageBody body) {
     traced = LayoutBuilder.trace(body);
@@ -85,6 +86,18 @@ final class LayoutPlaces {
                   members.stream().filter(it -> it.content().presence() == Presence.REPEATED)));
     }
     return found;
+  }
+
+  /** Whether a value of this type can be the key of a map, or a part of one. */
+  boolean isKey(Reference type) {
+    return keys.get().contains(type);
+  }
+
+  private Set<Reference> findKeys() {
+    return within(
+        traced.sources().entrySet().stream()
+            .filter(it -> it.getValue() instanceof Slots)
+            .map(entry -> definition(entry.getKey()).members().get(0)));
   }
 
   /** The types of these members, and their parts at any depth. */
