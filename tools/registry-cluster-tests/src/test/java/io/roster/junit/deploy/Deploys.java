@@ -1,5 +1,7 @@
 package io.roster.junit.deploy;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.roster.core.server.CallResult;
 import io.roster.junit.Mode;
 import io.roster.junit.TestCluster;
@@ -10,7 +12,6 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.worker.RosterModule;
 import io.roster.worker.Workers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -107,7 +108,6 @@ final class Deploys {
   private void exchange(int from, int to, Workers client) {
     Workers node = cluster.node("a");
     Workers canary = cluster.node("c");
-    var emissions = new ArrayList<Runnable>();
     try (var canarysClient = cluster.client("c")) {
       for (int i = 0; i < applications(from).size(); i++) {
         Application old = applications(from).get(i);
@@ -123,10 +123,14 @@ final class Deploys {
         next.getFromAddedTypes(canary).forEach(it -> note(old, Kind.ADDED_TYPE, from, to, it));
         var _ = next.listen(canary, journal);
         var _ = next.listen(canarysClient, journal);
-        emissions.add(() -> old.order(node, onOld, Order.EMIT, onNext));
       }
       cluster.settle();
-      emissions.forEach(Runnable::run);
+      // Workers may have moved to the canary meanwhile.
+      for (Application old : applications(from)) {
+        String receiver = findWorker(old, to, "to" + to);
+        int sender = old.order(node, findWorker(old, from, "from" + from), Order.EMIT, receiver);
+        assertThat(sender).as("the version of the sender").isEqualTo(from);
+      }
       cluster.advance(Duration.ofSeconds(5));
     }
   }
