@@ -24,6 +24,7 @@ import io.roster.net.internal.Library;
 import io.roster.net.internal.Unloading;
 import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.ClientPlatform;
+import io.roster.net.internal.call.DrilledRef;
 import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.dns.HostLookups;
@@ -218,9 +219,10 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    return type.traits().isExactlyOnce()
-        ? once.wrap(plainRef(type, id, OnceCalls::failedAttempt))
-        : plainRef(type, id, RosterClient::failed);
+    return DrilledRef.of(
+        type.traits().isExactlyOnce()
+            ? once.wrap(plainRef(type, id, OnceCalls::failedAttempt))
+            : plainRef(type, id, RosterClient::failed));
   }
 
   private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id, OnFailure onFailure) {
@@ -304,7 +306,9 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   public <R> CompletableFuture<CallResult<R>> callAsync(
       ClientTarget to, Function<ReplyTo<R>, ?> request, Duration timeout) {
     Call call = startCall(to, "", request, timeout);
-    return call.result().thenApply(result -> replyOf(call, result, RosterClient::failed));
+    return DrilledRef.watch(
+        to.recipient(),
+        call.result().thenApply(result -> replyOf(call, result, RosterClient::failed)));
   }
 
   /** {@code workerType} is empty unless the recipient must be a declared worker of that type. */
@@ -352,7 +356,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   /** Like {@link #send}, but does not wait. The future never completes exceptionally. */
   public CompletableFuture<CallResult<SendResult.Delivered>> sendAsync(
       ClientTarget to, Object message, Duration timeout) {
-    return sendAsync(to, "", message, timeout);
+    return DrilledRef.watch(to.recipient(), sendAsync(to, "", message, timeout));
   }
 
   CompletableFuture<CallResult<SendResult.Delivered>> sendAsync(

@@ -30,6 +30,10 @@ public record HolderEvent(
     RECORDS,
     /** A place has written to a file or socket. The first time, {@code text} is its stack. */
     WRITES,
+    /** So many calls have succeeded: {@code number}. */
+    SUCCEEDS,
+    /** A call to {@code name} has failed after {@code number} milliseconds, with {@code text}. */
+    FAILS,
     /** The journal ends early, for the reason {@code text}. */
     STOPS
   }

@@ -5,6 +5,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.internal.call.CallerFuture;
+import io.roster.net.internal.call.DrilledRef;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
@@ -35,7 +36,8 @@ public record WorkerRefs(
     WorkerLocator locator) {
 
   <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    return type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id);
+    return DrilledRef.of(
+        type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id));
   }
 
   private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
@@ -61,7 +63,7 @@ public record WorkerRefs(
   public <M> WorkerRef<M> ref(ProcessName name) {
     Optional<RoutedRef<M>> worker = routed(name);
     return worker.isPresent()
-        ? worker.get()
+        ? DrilledRef.of(worker.get())
         : new OwnerRef<>(name.value(), names.ref(name.value()));
   }
 

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ import picocli.CommandLine.Spec;
       "Runs your application on local nodes through splits, kills and pauses. Needs no root.",
       "Exit code 0 only if, after each fault, all nodes agree on one living owner for each name,"
           + " and the names of --keep and all supervisors that gave up have returned. Other lost names are only listed.",
-      "It records when the code of each name, lock and election runs, and warns of code that outlives its right."
+      "It records when the code of each name, lock and election runs, and warns of code that outlives its right.",
+      "With --from, it drills a deploy and its rollback under your load instead, and also fails on a failed call or an unreadable state."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class AppDrillCommand implements RosterCommand {
@@ -53,6 +55,7 @@ final class AppDrillCommand implements RosterCommand {
 
   @Spec private CommandSpec spec;
   @Mixin private final DrillRunner runner = new DrillRunner();
+  @Mixin private final OldBuildOptions from = new OldBuildOptions();
 
   @Option(names = "--module", paramLabel = "JAR", description = ModulePath.HELP)
   private List<Path> modules = new ArrayList<>();
@@ -136,7 +139,7 @@ final class AppDrillCommand implements RosterCommand {
       defaultValue = "5s",
       converter = DurationConverter.class,
       description =
-          "Time before the first fault, once each --keep has matched. Default: ${DEFAULT-VALUE}.")
+          "Time before the first fault, once each --keep has matched. With --from, also after each step. Default: ${DEFAULT-VALUE}.")
   private Duration warmUp;
 
   @Option(
@@ -171,7 +174,7 @@ final class AppDrillCommand implements RosterCommand {
   public Integer call() throws InterruptedException, IOException {
     List<String> command = command();
     ReportFile.check(report);
-    AppPlan plan = plan();
+    AppPlan plan = plan(command);
     return runner.run(
         (logs, out) -> {
           AppVerdict verdict =
@@ -215,7 +218,7 @@ final class AppDrillCommand implements RosterCommand {
     return first;
   }
 
-  private AppPlan plan() {
+  private AppPlan plan(List<String> load) {
     checkArgument(
         nodes >= 2 && nodes <= NODES_MAX,
         "option --nodes: expected 2 to %s, got: %s",
@@ -252,21 +255,33 @@ final class AppDrillCommand implements RosterCommand {
     if (store != null) {
       var _ = AdminConsole.option("--store", () -> StoreUrl.ofDatabase(url));
     }
+    Optional<AppPlan.Build> old = from.build(nodeCommand);
+    if (old.isPresent()) {
+      checkArgument(!load.isEmpty(), "a deploy: expected a load after --, got: none");
+      for (String option : List.of("--faults", "--rounds", "--seed")) {
+        checkArgument(
+            !spec.commandLine().getParseResult().hasMatchedOption(option),
+            "a deploy has fixed steps: expected no %s",
+            option);
+      }
+    }
     var layout = new ClusterLayout(nodes, firstPort(), !noQuorum);
     return new AppPlan(
-        new AppPlan.Nodes(layout, modules, Strings.nullToEmpty(nodeCommand), url),
+        new AppPlan.Nodes(layout, modules, Strings.nullToEmpty(nodeCommand), url, old),
         seed,
-        AppFault.schedule(kinds, layout.names(), count, seed),
+        old.isPresent()
+            ? AppFault.deploy(layout.names())
+            : AppFault.schedule(kinds, layout.names(), count, seed),
         new AppPlan.Demands(keep, Strings.nullToEmpty(check), isStrict),
         times,
-        repeat());
+        repeat(old.isEmpty()));
   }
 
   /** This command with its seed, for a shell. */
-  private String repeat() {
+  private String repeat(boolean isRandom) {
     ParseResult own = spec.commandLine().getParseResult();
     var words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
-    if (!own.hasMatchedOption("--seed")) {
+    if (isRandom && !own.hasMatchedOption("--seed")) {
       int end = words.indexOf("--");
       words.addAll(end < 0 ? words.size() : end, List.of("--seed", Long.toString(seed)));
     }

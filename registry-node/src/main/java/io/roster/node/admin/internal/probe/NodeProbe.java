@@ -45,6 +45,9 @@ public final class NodeProbe {
    */
   public static final String STORED = "/internal/stored";
 
+  /** Answers with a {@link StatePage}. Takes {@code after}: a name. */
+  public static final String STATES = "/internal/states";
+
   /**
    * The holder of a name.
    *
@@ -107,6 +110,7 @@ public final class NodeProbe {
     if (Boolean.getBoolean(PROPERTY) || System.getenv(ParentTerms.VARIABLE) != null) {
       var probe = new NodeProbe(parts, view);
       routes.get(SAMPLE, it -> probe.sample(it.number("after", 0)));
+      routes.get(STATES, it -> StatePage.read(parts.fleet(), it.optional("after", "")));
       routes.get(
           STORED,
           it -> probe.stored(it.number("since", 0), scans.states().orElse(StoredStates.NONE)));

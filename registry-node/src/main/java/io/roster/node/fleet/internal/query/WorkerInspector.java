@@ -123,6 +123,16 @@ public final class WorkerInspector {
     return Optional.of(types.codec().decodeStoredForm(type, state));
   }
 
+  /** Throws what a start on this node would, if this node has the worker's type. */
+  public void requireLoadable(StoredWorker worker) throws CodecException {
+    StateSnapshot state = StateSnapshot.of(worker.row()).orElse(null);
+    WorkerType<?, ?, ?> type = types.get(worker.ownership().type());
+    if (state != null && type != null && type.isMovable()) {
+      var _ = types.codec().decodeState(type, state);
+      types.codec().requireKeepable(type, state);
+    }
+  }
+
   public Object unpack(Packed message) throws CodecException {
     return types.codec().unpack(message);
   }

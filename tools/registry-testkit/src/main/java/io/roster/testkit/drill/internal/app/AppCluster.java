@@ -3,6 +3,7 @@ package io.roster.testkit.drill.internal.app;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.base.Splitter;
+import io.roster.core.internal.holder.CallJournal;
 import io.roster.node.admin.internal.probe.NodeChoices;
 import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.node.cli.internal.console.AdminClient;
@@ -24,9 +25,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
@@ -52,6 +55,7 @@ final class AppCluster implements AutoCloseable {
   private final Path logs;
   private final Path data;
   private final Map<String, Running> running = new TreeMap<>();
+  private final Set<String> upgraded = new HashSet<>();
   private List<String> silent = List.of();
   private Closeable pause = () -> {};
   private @Nullable FutureTask<Boolean> stop;
@@ -80,6 +84,13 @@ final class AppCluster implements AutoCloseable {
         "ROSTER_ADMIN", layout.node("a").address(Port.ADMIN),
         "ROSTER_HTTP", layout.addresses(Port.HTTP),
         "ROSTER_HTTP_TOKEN", token);
+  }
+
+  /** The environment that makes the JVMs of a node, or of the load, write journals. */
+  Map<String, String> journalVariables(String folder) throws IOException {
+    var variables = new HashMap<>(journals.variables(folder));
+    nodes.old().ifPresent(_ -> variables.put(CallJournal.VARIABLE, "true"));
+    return variables;
   }
 
   /** Does not wait until they are ready. */
@@ -139,6 +150,11 @@ final class AppCluster implements AutoCloseable {
 
   void undo(AppFault fault) throws IOException {
     silent = List.of();
+    switch (fault.change()) {
+      case UPGRADE -> upgraded.addAll(fault.nodes());
+      case ROLL_BACK -> fault.nodes().forEach(upgraded::remove);
+      case NONE -> {}
+    }
     switch (fault.kind()) {
       case SPLIT, ONE_WAY -> network.heal();
       case KILL, RESTART -> start(fault.nodes());
@@ -176,10 +192,14 @@ final class AppCluster implements AutoCloseable {
 
   /** The admin port of a node that is neither killed nor paused. */
   AdminClient admin() {
-    return node(awake().getFirst()).probe().admin();
+    return admin(awake().getFirst());
   }
 
-  private List<String> awake() {
+  AdminClient admin(String name) {
+    return node(name).probe().admin();
+  }
+
+  List<String> awake() {
     return nodes.names().stream().filter(name -> !silent.contains(name)).toList();
   }
 
@@ -191,18 +211,23 @@ final class AppCluster implements AutoCloseable {
   }
 
   private ChildNode launch(String name) throws IOException {
-    var flags = new ArrayList<>(layout.flagsOf(layout.node(name), tokens, data, nodes.modules()));
+    AppPlan.Build build =
+        nodes
+            .old()
+            .filter(_ -> !upgraded.contains(name))
+            .orElse(new AppPlan.Build(nodes.modules(), nodes.command()));
+    var flags = new ArrayList<>(layout.flagsOf(layout.node(name), tokens, data, build.modules()));
     if (!nodes.store().isEmpty()) {
       flags.add("--store=" + nodes.store());
     }
     Path log = logs.resolve(name + ".log");
-    if (!nodes.command().isEmpty()) {
-      var variables = new HashMap<>(journals.variables(name));
+    if (!build.command().isEmpty()) {
+      var variables = new HashMap<>(journalVariables(name));
       variables.putAll(network.detourOf(name).variables());
-      return EmbeddedLaunch.start(nodes.command(), flags, variables, log);
+      return EmbeddedLaunch.start(build.command(), flags, variables, log);
     }
     var output = ProcessBuilder.Redirect.to(logs.resolve(name + ".out").toFile());
-    return ChildNode.start(jvm(name).variables(journals.variables(name)), flags, output, log);
+    return ChildNode.start(jvm(name).variables(journalVariables(name)), flags, output, log);
   }
 
   private ChildJvm jvm(String name) {

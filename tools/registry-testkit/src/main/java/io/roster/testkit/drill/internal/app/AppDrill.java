@@ -1,10 +1,15 @@
 package io.roster.testkit.drill.internal.app;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.roster.core.internal.holder.HolderEvent;
+import io.roster.core.internal.holder.HolderEvent.Fact;
 import io.roster.node.admin.internal.probe.NodeChoices;
+import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.internal.launch.StartWatch;
 import io.roster.testkit.drill.Poll;
 import java.io.IOException;
@@ -16,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -29,6 +35,7 @@ public final class AppDrill {
   private static final Duration LOAD_GRACE = Duration.ofSeconds(10);
   private static final Duration MERGE_WAIT = Duration.ofSeconds(15);
   private static final Duration JUDGEMENT_WAIT = Duration.ofSeconds(15);
+  private static final Duration FIRST_CALL_WAIT = Duration.ofSeconds(20);
   private static final Duration CHECK_TIMEOUT_MIN = Duration.ofMinutes(1);
 
   private AppPlan plan;
@@ -41,6 +48,7 @@ public final class AppDrill {
   private final AppClock clock = new AppClock();
   private final List<AppVerdict.Round> rounds = new ArrayList<>();
   private final AppFindings findings = new AppFindings();
+  private final DeployJudge deploy = new DeployJudge();
   private AppCensus last = new AppCensus(Duration.ZERO, Map.of());
   private Optional<AppLoad> load = Optional.empty();
   private boolean hasFaulted;
@@ -86,10 +94,12 @@ public final class AppDrill {
       say("skipping --check, because the drill has failed");
     }
     last.views().forEach(findings::addChildren);
+    Optional<DeploySummary> report = plan.nodes().old().map(_ -> new DeploySummary(deploy.steps()));
+    report.ifPresent(it -> it.addTo(findings));
     if (plan.demands().isStrict()) {
       findings.failOnWarnings();
     }
-    return new AppVerdict(plan, rounds, checker, timeline, judge, findings);
+    return new AppVerdict(plan, rounds, checker, timeline, judge, findings, report);
   }
 
   private void noteUntested() {
@@ -110,12 +120,21 @@ public final class AppDrill {
             "running the command with ROSTER_CONNECT=%s; output: %s"
                 .formatted(cluster.variables().get("ROSTER_CONNECT"), log));
         var variables = new HashMap<>(cluster.variables());
-        variables.putAll(cluster.journals.variables(AppJournals.LOAD));
+        variables.putAll(cluster.journalVariables(AppJournals.LOAD));
         load = Optional.of(new AppLoad(command, variables, log));
       }
       warmUp();
+      readStates();
       for (AppFault fault : plan.faults()) {
         round(fault);
+        if (plan.isDeploy()) {
+          watch(plan.times().warmUp());
+          readStates();
+          checkState(
+              load.filter(AppLoad::isRunning).isPresent(),
+              "expected a load that runs until SIGTERM, got: it has ended in the step %s",
+              fault);
+        }
       }
       awaitStragglers();
       watch(StaleWrites.MARGIN); // for work that has outlived an owner of the last fault
@@ -163,7 +182,11 @@ public final class AppDrill {
 
   private void start() throws IOException, InterruptedException {
     AppPlan.Nodes nodes = plan.nodes();
-    say("starting %d nodes; seed %d".formatted(nodes.names().size(), plan.seed()));
+    say(
+        "starting %d nodes%s"
+            .formatted(
+                nodes.names().size(),
+                plan.isDeploy() ? " with the old build" : "; seed " + plan.seed()));
     if (nodes.command().isEmpty()) {
       say(NodeChoices.of(nodes.layout().hasQuorum(), nodes.store()).describe());
     }
@@ -186,9 +209,41 @@ public final class AppDrill {
         await(
             plan.times().recovery(),
             _ -> checker.unmatched().stream().map(it -> "no name starts with " + it).toList());
+    if (plan.isDeploy()) {
+      var _ =
+          await(
+              FIRST_CALL_WAIT,
+              _ -> deploy.hasSeenCalls() ? List.of() : List.of("no call has ended yet"));
+    }
     watch(plan.times().warmUp());
     require("before the first fault", AppCensus::downSupervisors);
     say("names before the first fault: " + checker.names());
+  }
+
+  /** In a deploy, has each running node read every state, also those that no call needs. */
+  private void readStates() throws InterruptedException {
+    if (!plan.isDeploy()) {
+      return;
+    }
+    var readings = new TreeMap<String, DeployJudge.Reading>();
+    for (String node : cluster.awake()) {
+      require(
+          "reading the states on node " + node,
+          _ -> {
+            try {
+              readings.put(
+                  node,
+                  inquiry.readStates(
+                      node,
+                      count -> sayIfSilent("node %s has read %d states".formatted(node, count))));
+              return List.of();
+            } catch (CommandFailure e) {
+              return List.of(String.valueOf(e.getMessage()));
+            }
+          });
+    }
+    deploy.read(readings, readJournals());
+    say("so far, " + new DeploySummary(deploy.steps()).counts());
   }
 
   private void round(AppFault fault) throws IOException, InterruptedException {
@@ -198,13 +253,18 @@ public final class AppDrill {
       Maps.filterKeys(last.views(), fault.nodes()::contains).forEach(findings::addChildren);
     }
     int number = rounds.size() + 1;
-    say("fault %d of %d: %s".formatted(number, plan.faults().size(), fault));
+    say(
+        "%s %d of %d: %s"
+            .formatted(plan.isDeploy() ? "step" : "fault", number, plan.faults().size(), fault));
     hasFaulted = true;
     checker.faultBegins();
     timeline.mark(number + ": " + fault, clock.now());
     var recoveryMs = OptionalLong.empty();
     try {
       hold(fault);
+      if (fault.kind() == AppFault.Kind.KILL) {
+        readStates();
+      }
       say(
           switch (fault.kind()) {
             case SPLIT, ONE_WAY -> "healing the network";
@@ -230,6 +290,9 @@ public final class AppDrill {
     var _ = readJournals();
     timeline.faultBegins(fault);
     HandOvers handOvers = judge.beginFault(fault, plan.nodes().goOnIn(fault), last);
+    if (plan.isDeploy()) {
+      deploy.begin(fault, clock.now());
+    }
     cluster.apply(fault);
     if (fault.kind() == AppFault.Kind.PAUSE) {
       judge.ledger.pause(fault.nodes().getFirst(), readJournals());
@@ -264,8 +327,22 @@ public final class AppDrill {
   private Duration readJournals() {
     clock.adjust();
     Duration now = clock.now();
-    cluster.journals.read(now, clock::timeOf).forEach(judge::add);
+    cluster.journals.read(now, clock::timeOf).forEach(this::add);
     return now;
+  }
+
+  private void add(AppJournals.Entry entry) {
+    HolderEvent event = entry.event().orElse(null);
+    if (event != null && (event.fact() == Fact.SUCCEEDS || event.fact() == Fact.FAILS)) {
+      deploy.add(entry, event);
+      return;
+    }
+    if (event != null && event.fact() == Fact.STOPS && plan.isDeploy()) {
+      findings.fail(
+          "the drill has not seen all calls on %s: %s"
+              .formatted(entry.jvm().place(), event.text()));
+    }
+    judge.add(entry);
   }
 
   /** No round waits for the names without a kept prefix. */
@@ -306,8 +383,8 @@ public final class AppDrill {
             () -> {
               left.clear();
               left.addAll(problems.apply(census()));
-              if (!left.isEmpty() && clock.now().minus(lastProgress).compareTo(SILENCE_MAX) > 0) {
-                say("waiting: " + left.getFirst());
+              if (!left.isEmpty()) {
+                sayIfSilent("waiting: " + left.getFirst());
               }
               return left.isEmpty();
             });
@@ -331,9 +408,16 @@ public final class AppDrill {
     if (!hasLoadEnded) {
       checker.add(last);
       timeline.add(last);
+      deploy.see(last);
       load.ifPresent(it -> it.check(hasFaulted));
     }
     return last;
+  }
+
+  private void sayIfSilent(String line) {
+    if (clock.now().minus(lastProgress).compareTo(SILENCE_MAX) > 0) {
+      say(line);
+    }
   }
 
   private void say(String line) {

@@ -14,7 +14,18 @@ import java.util.stream.Stream;
  * @param nodes the node that is killed, paused or stopped, or the nodes that are cut off from the
  *     others
  */
-public record AppFault(Kind kind, List<String> nodes) {
+public record AppFault(Kind kind, List<String> nodes, Change change) {
+
+  AppFault(Kind kind, List<String> nodes) {
+    this(kind, nodes, Change.NONE);
+  }
+
+  /** What happens to the build of a node that restarts. */
+  public enum Change {
+    NONE,
+    UPGRADE,
+    ROLL_BACK
+  }
 
   public enum Kind {
     SPLIT,
@@ -59,6 +70,17 @@ public record AppFault(Kind kind, List<String> nodes) {
     return faults;
   }
 
+  /** The first node is the canary. It is killed while no other node has the new build. */
+  public static List<AppFault> deploy(List<String> nodes) {
+    var steps = new ArrayList<AppFault>();
+    nodes.forEach(it -> steps.add(new AppFault(Kind.RESTART, List.of(it), Change.UPGRADE)));
+    steps.add(1, new AppFault(Kind.KILL, List.of(nodes.getFirst())));
+    nodes
+        .reversed()
+        .forEach(it -> steps.add(new AppFault(Kind.RESTART, List.of(it), Change.ROLL_BACK)));
+    return steps;
+  }
+
   private static <T> List<T> shuffled(List<T> items, SplittableRandom random) {
     var copy = new ArrayList<>(items);
     Collections.shuffle(copy, random);
@@ -77,6 +99,12 @@ public record AppFault(Kind kind, List<String> nodes) {
 
   @Override
   public String toString() {
-    return kind + " " + String.join(",", nodes);
+    String verb =
+        switch (change) {
+          case NONE -> kind.toString();
+          case UPGRADE -> "upgrade";
+          case ROLL_BACK -> "roll back";
+        };
+    return verb + " " + String.join(",", nodes);
   }
 }

@@ -1,14 +1,17 @@
 package io.roster.testkit.drill.internal.app;
 
 import io.roster.node.admin.internal.probe.NodeProbe;
+import io.roster.node.admin.internal.probe.StatePage;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.names.internal.history.HistoryReport;
 import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.testkit.drill.Poll;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /** Asks the nodes for what no census has: why owners have ended, and what the store holds. */
@@ -45,6 +48,33 @@ record AppInquiry(AppCluster cluster, AppFindings findings, long sinceMs) {
       findings.add(stored());
     } catch (CommandFailure e) {
       findings.warn("cannot read the kept states and dead letters: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Has a node read all states. {@code onPage} gets their number so far.
+   *
+   * @throws CommandFailure if the node or its store does not reply
+   */
+  DeployJudge.Reading readStates(String node, IntConsumer onPage) {
+    var unreadable = new ArrayList<StatePage.Unreadable>();
+    int states = 0;
+    for (String after = ""; ; onPage.accept(states)) {
+      StatePage page =
+          cluster
+              .admin(node)
+              .find(NodeProbe.STATES + "?after=" + AdminClient.segment(after), StatePage.class)
+              .orElseThrow(
+                  () ->
+                      new IllegalStateException(
+                          "expected a build with this version of Roster on node %s, got: one without the route %s"
+                              .formatted(node, NodeProbe.STATES)));
+      unreadable.addAll(page.unreadable());
+      states += page.states();
+      after = page.next();
+      if (after.isEmpty()) {
+        return new DeployJudge.Reading(states, unreadable, page.movedIn());
+      }
     }
   }
 

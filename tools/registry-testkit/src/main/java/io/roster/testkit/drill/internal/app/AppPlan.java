@@ -6,6 +6,7 @@ import io.roster.node.config.internal.StoreUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a drill of an application does and demands. {@code repeat} is the command for the same
@@ -18,12 +19,23 @@ public record AppPlan(
   AppPlan with(NodeChoices choices) {
     var layout =
         new ClusterLayout(nodes.layout.size(), nodes.layout.firstPort(), choices.hasVoters());
-    var running = new Nodes(layout, nodes.modules, nodes.command, choices.store());
+    var running = new Nodes(layout, nodes.modules, nodes.command, choices.store(), nodes.old);
     return new AppPlan(running, seed, faults, demands, times, repeat);
   }
 
-  /** The cluster. {@code command} and {@code store} may be empty. */
-  public record Nodes(ClusterLayout layout, List<Path> modules, String command, String store) {
+  boolean isDeploy() {
+    return nodes.old.isPresent();
+  }
+
+  /** One version of the application. It has either modules or a command. */
+  public record Build(List<Path> modules, String command) {}
+
+  /**
+   * The cluster. {@code command} and {@code store} may be empty. In a deploy, the nodes begin with
+   * the build {@code old}.
+   */
+  public record Nodes(
+      ClusterLayout layout, List<Path> modules, String command, String store, Optional<Build> old) {
     List<String> names() {
       return layout.names();
     }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -43,6 +44,7 @@ public final class AppVerdict {
   private final List<String> notes;
   private final List<String> complaints;
   private final List<String> warnings;
+  private final Optional<DeploySummary> deploy;
 
   AppVerdict(
       AppPlan plan,
@@ -50,7 +52,9 @@ public final class AppVerdict {
       AppChecker end,
       AppTimeline timeline,
       CodeJudge judge,
-      AppFindings findings) {
+      AppFindings findings,
+      Optional<DeploySummary> deploy) {
+    this.deploy = deploy;
     this.plan = plan;
     this.rounds = List.copyOf(rounds);
     this.names = end.names();
@@ -95,23 +99,25 @@ public final class AppVerdict {
   }
 
   public String toJson() {
-    return new JsonLine()
-        .put("verdict", isPass() ? "pass" : "fail")
-        .put("ok", isPass())
-        .put("seed", plan.seed())
-        .put("nodes", plan.nodes().names().size())
-        .put("quorum", plan.nodes().layout().hasQuorum())
-        .put("names", names)
-        .put("faults", rounds.stream().map(AppVerdict::json).toList())
-        .put("lost", lost.stream().map(this::lostJson).toList())
-        .put("keep", gaps.stream().map(AppVerdict::json).toList())
-        .put("contested", contests.stream().map(AppVerdict::json).toList())
-        .put("overlaps", overlaps.stream().map(it -> it.json(judge.causeOf(it))).toList())
-        .put("notes", notes)
-        .put("repeat", repeat())
-        .put("warnings", warnings)
-        .put("complaints", complaints)
-        .toString();
+    var json =
+        new JsonLine()
+            .put("verdict", isPass() ? "pass" : "fail")
+            .put("ok", isPass())
+            .put("seed", plan.seed())
+            .put("nodes", plan.nodes().names().size())
+            .put("quorum", plan.nodes().layout().hasQuorum())
+            .put("names", names)
+            .put("faults", rounds.stream().map(AppVerdict::json).toList())
+            .put("lost", lost.stream().map(this::lostJson).toList())
+            .put("keep", gaps.stream().map(AppVerdict::json).toList())
+            .put("contested", contests.stream().map(AppVerdict::json).toList())
+            .put("overlaps", overlaps.stream().map(it -> it.json(judge.causeOf(it))).toList())
+            .put("notes", notes)
+            .put("repeat", repeat())
+            .put("warnings", warnings)
+            .put("complaints", complaints);
+    deploy.ifPresent(it -> json.put("deploy", it.json()));
+    return json.toString();
   }
 
   private static JsonLine json(Round round) {
@@ -192,13 +198,17 @@ public final class AppVerdict {
   }
 
   private String counts() {
-    return "%d of %d faults with --seed %d; names: %d, lost: %d"
-            .formatted(rounds.size(), plan.faults().size(), plan.seed(), names, lost.size())
+    return "%d of %d ".formatted(rounds.size(), plan.faults().size())
+        + deploy.map(it -> "steps; " + it.counts()).orElse("faults with --seed " + plan.seed())
+        + "; names: %d, lost: %d".formatted(names, lost.size())
         + (overlaps.isEmpty() ? "" : ", overlaps: " + (overlaps.size() + unlisted))
         + (warnings.isEmpty() ? "" : ", warnings: " + warnings.size());
   }
 
   private ReportTable faults() {
+    if (deploy.isPresent()) {
+      return deploy.get().overview();
+    }
     var rows = new ArrayList<List<String>>();
     for (Round round : rounds) {
       String time = round.recoveryMs().isPresent() ? Numbers.millis(round.recoveryMs()) : "-";
@@ -216,6 +226,10 @@ public final class AppVerdict {
   /** Those with rows, by their headings. */
   private Map<String, ReportTable> nameTables(int max) {
     var tables = new LinkedHashMap<String, ReportTable>();
+    deploy
+        .map(DeploySummary::tables)
+        .orElse(Map.of())
+        .forEach((heading, all) -> tables.put(heading, table(all.header(), all.rows(), max)));
     tables.put(
         "Lost names",
         table(

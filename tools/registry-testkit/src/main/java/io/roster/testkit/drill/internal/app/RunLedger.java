@@ -93,7 +93,7 @@ final class RunLedger {
       }
       case ERRS -> listener.erred(run, event.text());
       case ENDS -> end(key);
-      case RECORDS, WRITES, STOPS ->
+      case RECORDS, WRITES, SUCCEEDS, FAILS, STOPS ->
           throw new IllegalArgumentException("expected an event of a holder, got: " + event);
     }
   }

@@ -12,6 +12,7 @@ import io.roster.node.cli.internal.launch.ClusterLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -182,7 +183,8 @@ class AppCheckerTest {
                 new ClusterLayout(2, 7001, true),
                 List.of(),
                 "",
-                "jdbc:postgresql://db/x?password=hunter2"),
+                "jdbc:postgresql://db/x?password=hunter2",
+                Optional.empty()),
             7,
             List.of(),
             new AppPlan.Demands(List.of(), "", false),
@@ -200,7 +202,8 @@ class AppCheckerTest {
             checker,
             new AppTimeline(List.of()),
             new CodeJudge(new AppTimeline(List.of()), new AppFindings(), true),
-            findings);
+            findings,
+            Optional.empty());
 
     assertThat(verdict.toJson()).contains("\"reason\":\"its node was killed\"");
     assertThat(verdict.summary()).contains("| room/<blink>", "and 981 more", "FAIL", "--seed 7");
