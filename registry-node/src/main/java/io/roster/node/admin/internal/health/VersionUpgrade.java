@@ -32,7 +32,7 @@ public record VersionUpgrade(NodeParts parts) {
             .filter(it -> versionOf(it) < parts.transport().oldestProtocol())
             .map(it -> it.id().name().value())
             .toList();
-    String detail = "the cluster has version " + version;
+    String detail = (isPending() ? "the voters' log" : "the cluster") + " has version " + version;
     if (!refused.isEmpty()) {
       detail = "the older nodes " + refused + " are refused; start the newer Roster on them";
     } else if (oldest < ClusterFeature.NEWEST) {
