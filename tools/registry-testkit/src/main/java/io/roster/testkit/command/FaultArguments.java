@@ -23,6 +23,14 @@ final class FaultArguments {
   private int nodes;
 
   @Option(
+      names = "--quorum",
+      paramLabel = "N",
+      description =
+          "Run with a quorum. The first N nodes are the voters: an odd number, such as 3,"
+              + " and fewer than --nodes.")
+  private int voters;
+
+  @Option(
       names = "--faults",
       paramLabel = "FAULT",
       split = ",",
@@ -73,6 +81,7 @@ final class FaultArguments {
         Duration.ofSeconds(seconds),
         Range.encloseAll(hold),
         seed,
-        choice);
+        choice,
+        voters);
   }
 }

@@ -16,7 +16,8 @@ import picocli.CommandLine.Mixin;
           + " stale, no refused call has run, every worker runs once, and no reply took too long:"
           + " 1.5 s after a kill, 3 s after a pause or a split, 5 s after a store-cut, 1 s after a"
           + " node joined or left. During a rolling restart, no call may fail.",
-      "In memory, a worker without a merge may take 4.5 s longer after a failure. One with a merge may have stale reads after split and link.",
+      "With voters, or in memory without a merge, a worker may take 4.5 s longer after a failure."
+          + " In memory, one with a merge may have stale reads after split and link.",
       "split, link and store-cut need Linux network namespaces: root, or a user who may create"
           + " namespaces."
     })

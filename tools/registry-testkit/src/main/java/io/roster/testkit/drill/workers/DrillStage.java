@@ -33,23 +33,30 @@ final class DrillStage {
             ? Optional.of(NetnsNetwork.open(options.clientHosts().getLast(), site.isIpv6()))
             : Optional.empty();
     try (var database = DrillDatabase.open(options, network, site.logs());
-        var cluster = new WorkerCluster(site.logs(), contents, network, database.url())) {
+        var cluster =
+            new WorkerCluster(site.logs(), contents, network, database.url(), options.voters())) {
       progress.accept(
           "starting %d nodes of the cluster %s".formatted(options.nodes(), cluster.name()));
-      startNodes(cluster, options.nodes());
+      startNodes(cluster, options);
       return play.run(cluster, new Nemesis(cluster, database, options, progress));
     } finally {
       network.ifPresent(NetnsNetwork::close);
     }
   }
 
-  private static void startNodes(WorkerCluster cluster, int nodes) throws InterruptedException {
-    cluster.start(1);
-    cluster.awaitReady(1);
-    for (int node = 2; node <= nodes; node++) {
+  private static void startNodes(WorkerCluster cluster, WorkerDrillOptions options)
+      throws InterruptedException {
+    int founders = Math.max(1, options.voters());
+    startNodes(cluster, 1, founders);
+    startNodes(cluster, founders + 1, options.nodes());
+  }
+
+  private static void startNodes(WorkerCluster cluster, int first, int last)
+      throws InterruptedException {
+    for (int node = first; node <= last; node++) {
       cluster.start(node);
     }
-    for (int node = 2; node <= nodes; node++) {
+    for (int node = first; node <= last; node++) {
       cluster.awaitReady(node);
     }
   }

@@ -155,10 +155,13 @@ final class Nemesis {
     cluster.awaitPlacement();
   }
 
-  /** Of two nodes in memory, only the older one may go on alone. */
+  /** Of two nodes in memory, only the older one may go on alone. Two voters could be a majority. */
   private void drainAndKill(int leaver, List<Integer> others) throws InterruptedException {
     boolean isPair = others.size() == 2 && database.url().isEmpty();
     int victim = isPair ? cluster.youngestOf(others) : others.getFirst();
+    if (Math.max(leaver, victim) <= options.voters()) {
+      victim = options.nodes();
+    }
     step(Kind.LEAVE, "n%d leaves".formatted(leaver));
     var leaving = cluster.leave(leaver);
     Thread.sleep(between(Duration.ZERO, DRAIN_MAX));

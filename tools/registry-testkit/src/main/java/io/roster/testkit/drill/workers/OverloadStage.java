@@ -50,7 +50,7 @@ final class OverloadStage implements AutoCloseable {
     var options = List.of(PatientTests.jvmOption(), "-D" + OverloadModule.PROPERTY + "=" + brake);
     cluster =
         new WorkerCluster(
-            logs, new WorkerCluster.Contents(List.of(), options), Optional.empty(), store.url());
+            logs, new WorkerCluster.Contents(List.of(), options), Optional.empty(), store.url(), 0);
   }
 
   /** Starts the nodes that do not run, and new clients. */

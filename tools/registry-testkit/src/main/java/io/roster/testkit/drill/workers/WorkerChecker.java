@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * <p>On the memory store, a journal with a merge continues on both sides of a split. So after a
  * {@code split} or {@code link}, its stale reads are only counted. The others wait for a lease
- * after a failure, and have one history.
+ * after a failure, and have one history. With voters, all journals wait for a lease.
  */
 public final class WorkerChecker {
 
@@ -151,11 +151,11 @@ public final class WorkerChecker {
   }
 
   private boolean hasOneHistory(String journal) {
-    return history.hasDatabase() || needsMajority(journal);
+    return history.hasDatabase() || JournalModule.isExclusive(journal);
   }
 
   private boolean needsMajority(String journal) {
-    return !history.hasDatabase() && JournalModule.isExclusive(journal);
+    return history.hasVoters() || (!history.hasDatabase() && JournalModule.isExclusive(journal));
   }
 
   /** Whether the reply came while its journal could wait for the lease of a failed node. */
@@ -176,7 +176,7 @@ public final class WorkerChecker {
   }
 
   /**
-   * With a database, the larger side works. Either side can have the majority of the list, which
+   * With a database and no voters, the larger side works. Either side can have the majority, which
    * shows only if the split outlasts a failover.
    */
   private boolean mayBeOnMinority(WriteResult written, long healNanos) {

@@ -150,7 +150,8 @@ public final class WorkerDrill {
         ofAllClients(JournalClient::reads),
         new Attempts(ofAllClients(JournalClient::refused), clients.getFirst().handled()),
         cluster.passivations(),
-        options.store().isDatabase());
+        options.store().isDatabase(),
+        options.voters() > 0);
   }
 
   private <T> List<T> ofAllClients(Function<JournalClient, List<T>> results) {

@@ -10,6 +10,7 @@ import java.util.List;
  * New faults start until {@code time} has passed, and each kind occurs at least once.
  *
  * @param hold how long a pause, a cut or an outage of the database can last
+ * @param voters how many nodes vote, from the first one on; zero without a quorum
  */
 public record WorkerDrillOptions(
     int nodes,
@@ -17,12 +18,19 @@ public record WorkerDrillOptions(
     Duration time,
     Range<Duration> hold,
     long seed,
-    StoreChoice store) {
+    StoreChoice store,
+    int voters) {
 
   private static final int NODES_MIN = 3;
 
   public WorkerDrillOptions {
     checkArgument(nodes >= NODES_MIN, "expected %s nodes or more, got: %s", NODES_MIN, nodes);
+    checkArgument(
+        voters == 0 || (voters >= NODES_MIN && voters < nodes && voters % 2 == 1),
+        "--quorum: expected an odd number from %s, and below the %s nodes, got: %s",
+        NODES_MIN,
+        nodes,
+        voters);
     checkArgument(!faults.isEmpty(), "expected a fault, got: none");
     for (var fault : faults) {
       var obstacle = store.obstacle(fault);

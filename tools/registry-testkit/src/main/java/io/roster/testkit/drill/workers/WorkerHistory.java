@@ -27,7 +27,8 @@ public record WorkerHistory(
     List<ReadResult> reads,
     Attempts attempts,
     int passivations,
-    boolean hasDatabase) {
+    boolean hasDatabase,
+    boolean hasVoters) {
 
   /** The client that reaches only the smaller side of a split. */
   static final String SMALLER_SIDE_CLIENT = "client2";

@@ -21,20 +21,32 @@ class BankDrillIT {
 
   @Test
   void in_memory_every_payment_is_applied_once_though_a_node_is_killed() throws Exception {
-    assertPasses(StoreChoice.MEMORY, WorkerFault.KILL);
+    assertPasses(StoreChoice.MEMORY, 0, WorkerFault.KILL);
+  }
+
+  @Test
+  void with_voters_every_payment_is_applied_once_though_a_node_is_killed() throws Exception {
+    assertPasses(StoreChoice.MEMORY, 3, WorkerFault.KILL);
   }
 
   @Test
   @Requires(Requirement.POSTGRES)
   void in_postgresql_every_payment_is_applied_once_through_a_kill_and_a_failover()
       throws Exception {
-    assertPasses(StoreChoice.POSTGRES, WorkerFault.KILL, WorkerFault.STORE_FAILOVER);
+    assertPasses(StoreChoice.POSTGRES, 0, WorkerFault.KILL, WorkerFault.STORE_FAILOVER);
   }
 
-  private void assertPasses(StoreChoice store, WorkerFault... faults) throws InterruptedException {
+  private void assertPasses(StoreChoice store, int voters, WorkerFault... faults)
+      throws InterruptedException {
     var options =
         new WorkerDrillOptions(
-            3, List.of(faults), Duration.ZERO, Range.singleton(Duration.ZERO), 1, store);
+            Math.max(3, voters + 1),
+            List.of(faults),
+            Duration.ZERO,
+            Range.singleton(Duration.ZERO),
+            1,
+            store,
+            voters);
 
     var verdict = BankDrill.run(options, false, logs, System.err::println);
 

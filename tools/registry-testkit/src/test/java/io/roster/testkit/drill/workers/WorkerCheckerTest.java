@@ -43,6 +43,7 @@ class WorkerCheckerTest {
   private final List<ReadResult> reads = new ArrayList<>();
   private final Attempts attempts = new Attempts(new ArrayList<>(), new ArrayList<>());
   private boolean hasDatabase;
+  private boolean hasVoters;
 
   WorkerCheckerTest() {
     for (int number = 1; number <= 3; number++) {
@@ -105,6 +106,20 @@ class WorkerCheckerTest {
   void in_memory_a_journal_without_a_merge_waits_for_the_lease_of_a_failed_node(
       Kind kind, int millis, int late) {
     steps.add(step(kind, 10_000));
+    writes.add(
+        new WriteResult(
+            ADA, EXCLUSIVE, 1, nanos(10_100), nanos(10_100 + millis), OptionalLong.of(0), ""));
+
+    assertThat(check().late()).isEqualTo(late);
+  }
+
+  @ParameterizedTest(name = "voters: {0}, a reply after {1} ms")
+  @CsvSource({"true, 5000, 0", "true, 7000, 1", "false, 5000, 1"})
+  void with_a_database_a_journal_waits_for_a_lease_only_if_there_are_voters(
+      boolean voters, int millis, int late) {
+    hasDatabase = true;
+    hasVoters = voters;
+    steps.add(step(Kind.KILL, 10_000));
     writes.add(
         new WriteResult(
             ADA, EXCLUSIVE, 1, nanos(10_100), nanos(10_100 + millis), OptionalLong.of(0), ""));
@@ -401,7 +416,8 @@ class WorkerCheckerTest {
             reads,
             attempts,
             0,
-            hasDatabase));
+            hasDatabase,
+            hasVoters));
   }
 
   private static Step step(Kind kind, int atMillis) {

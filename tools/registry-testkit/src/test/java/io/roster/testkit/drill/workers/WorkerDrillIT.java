@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the drill on real nodes. Only reports late replies, which depend on the machine. */
 @Timeout(300)
@@ -30,7 +32,8 @@ class WorkerDrillIT {
             Duration.ZERO,
             Range.closed(Duration.ofMillis(500), Duration.ofSeconds(12)),
             1,
-            StoreChoice.MEMORY);
+            StoreChoice.MEMORY,
+            0);
 
     var verdict = WorkerDrill.run(options, false, logs, System.err::println);
 
@@ -50,7 +53,8 @@ class WorkerDrillIT {
             Duration.ZERO,
             Range.singleton(Duration.ZERO),
             1,
-            StoreChoice.MEMORY);
+            StoreChoice.MEMORY,
+            0);
 
     var verdict = WorkerDrill.run(options, false, logs, System.err::println);
 
@@ -70,7 +74,8 @@ class WorkerDrillIT {
             Duration.ZERO,
             Range.singleton(Duration.ofMillis(4_500)),
             1,
-            StoreChoice.POSTGRES);
+            StoreChoice.POSTGRES,
+            0);
 
     var verdict = WorkerDrill.run(options, false, logs, System.err::println);
 
@@ -78,6 +83,23 @@ class WorkerDrillIT {
     assertThat(verdict.faults()).isEqualTo(options.faults().size());
     assertThat(verdict.reads().answered()).isPositive();
     assertThat(verdict.passivations()).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "postgres"})
+  @Tag("alone")
+  @Timeout(600)
+  @Requires({Requirement.NETNS, Requirement.POSTGRES})
+  void with_voters_workers_keep_what_they_acknowledged(String store) throws Exception {
+    var faults = List.of(WorkerFault.DRAIN_KILL, WorkerFault.PAUSE, WorkerFault.SPLIT);
+    var hold = Range.singleton(Duration.ofSeconds(8));
+    var options =
+        new WorkerDrillOptions(4, faults, Duration.ZERO, hold, 1, new StoreChoice(store), 3);
+
+    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
+
+    assertSafe(verdict);
+    assertThat(verdict.faults()).isEqualTo(faults.size());
   }
 
   private static void assertSafe(WorkerVerdict verdict) {

@@ -2,6 +2,7 @@ package io.roster.testkit.drill.internal.workers;
 
 import com.google.common.base.Joiner;
 import io.roster.net.client.RosterClient;
+import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.agent.ClientAgent;
 import io.roster.testkit.cluster.JvmCluster;
@@ -13,6 +14,7 @@ import io.roster.testkit.cluster.internal.LocalNodes;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.internal.DrillTask;
+import io.roster.testkit.internal.FreePorts;
 import io.roster.testkit.journal.Filler;
 import io.roster.testkit.journal.Journal;
 import io.roster.testkit.journal.JournalModule;
@@ -52,12 +54,16 @@ public final class WorkerCluster implements AutoCloseable {
   private final List<String> properties;
   private final Optional<NetnsNetwork> network;
   private final Optional<String> store;
+  private final int voters;
   private final NodeReplies replies = new NodeReplies();
 
   private final List<WriterEntries> kept = new CopyOnWriteArrayList<>();
 
   /** The addresses that each node had last, also if it is not running. */
   private final Map<Integer, ReadyLine> lastAddresses = new TreeMap<>();
+
+  /** Voters are not ready before they have met, so they must know where the first one gossips. */
+  private final int firstPort = FreePorts.any();
 
   private final AtomicInteger passivations = new AtomicInteger();
 
@@ -71,10 +77,16 @@ public final class WorkerCluster implements AutoCloseable {
 
   /**
    * @param store a JDBC URL; empty for the memory store
+   * @param voters how many nodes vote, from the first one on
    */
   public WorkerCluster(
-      Path folder, Contents contents, Optional<NetnsNetwork> network, Optional<String> store) {
+      Path folder,
+      Contents contents,
+      Optional<NetnsNetwork> network,
+      Optional<String> store,
+      int voters) {
     this.store = store;
+    this.voters = voters;
     this.journals = contents.journals();
     this.properties = contents.properties();
     this.nodes = new LocalNodes(clusterName, folder);
@@ -92,14 +104,23 @@ public final class WorkerCluster implements AutoCloseable {
 
   /** Returns without waiting for the node. */
   public void start(int number) {
-    var address = network.map(hosts -> hosts.address(number)).orElse("127.0.0.1");
-    var arguments = new ArrayList<>(List.of("--bind=" + address, "--port=0", "--unencrypted"));
+    var arguments =
+        new ArrayList<>(List.of("--bind=" + address(number), "--port=0", "--unencrypted"));
     if (store.isPresent()) {
       // The nodes find each other through the database.
       arguments.add("--store=" + store.get());
       arguments.addAll(lastPorts(number));
+    } else if (lastAddresses.isEmpty()) {
+      arguments.add(
+          number == 1
+              ? "--gossip-port=" + firstPort
+              : "--seeds=" + new HostPort(address(1), firstPort));
     } else {
       arguments.addAll(nodes.seeds());
+    }
+    if (voters > 0) {
+      arguments.add("--quorum=" + NetnsHosts.firstNames(voters));
+      arguments.add("--data-dir=" + nodes.jvms().dataDirectory("n" + number));
     }
     var launch =
         nodes
@@ -109,6 +130,10 @@ public final class WorkerCluster implements AutoCloseable {
             .withJvmOptions(properties)
             .withPlace(place(number));
     nodes.start(launch, line -> AgentLine.parse(line).ifPresent(this::on));
+  }
+
+  private String address(int number) {
+    return network.map(hosts -> hosts.address(number)).orElse("127.0.0.1");
   }
 
   /** After all nodes were killed, clients know only their earlier addresses. */
