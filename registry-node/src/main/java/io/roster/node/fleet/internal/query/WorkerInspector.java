@@ -128,9 +128,13 @@ public final class WorkerInspector {
     StateSnapshot state = StateSnapshot.of(worker.row()).orElse(null);
     WorkerType<?, ?, ?> type = types.get(worker.ownership().type());
     if (state != null && type != null && type.isMovable()) {
-      var _ = types.codec().decodeState(type, state);
-      types.codec().requireKeepable(type, state);
+      requireLoadable(type, state);
     }
+  }
+
+  private <S> void requireLoadable(WorkerType<S, ?, ?> type, StateSnapshot state)
+      throws CodecException {
+    var _ = types.codec().basisOf(type, state, types.codec().decodeState(type, state));
   }
 
   public Object unpack(Packed message) throws CodecException {
