@@ -319,17 +319,23 @@ class UnknownComponentsTest {
   record Relocate(List<Address> choices) {}
 
   @Test
-  void a_record_from_the_message_or_a_list_gets_no_value_of_the_one_it_replaces()
+  void a_record_from_the_message_or_a_list_gets_no_value_and_the_first_may_erase_none()
       throws CodecException {
     local = LayoutChangesTest.local(MessageTypes.builder().register("m", Relocate.class).build());
     var ash = new Zipped("Ash", 7, "");
     Row stored = store(NEW_HOMES, new Homes<>(ELM, OAK, Optional.empty(), List.of(ash)));
     var worker = new OldCode<Homes<Address>>(OLD_HOMES, stored, false);
     var message = new Relocate(List.of(new Address("Fir", 3)));
+    Address fir = message.choices().getFirst();
 
-    worker.handle(message, it -> new Homes<>(message.choices().getFirst(), it.former().getFirst()));
+    assertThatThrownBy(() -> worker.handle(message, it -> new Homes<>(fir, it.b())))
+        .hasMessageContaining("could lose it");
 
-    assertThat(load(NEW_HOMES, worker.row)).isEqualTo(new Homes<>(new Zipped("Fir", 3, ""), ash));
+    var again = new OldCode<Homes<Address>>(OLD_HOMES, stored, false);
+    again.handle(
+        message, it -> new Homes<>(fir, it.former().getFirst(), Optional.of(it.a()), List.of()));
+    assertThat(load(NEW_HOMES, again.row))
+        .isEqualTo(new Homes<>(new Zipped("Fir", 3, ""), ash, Optional.of(ELM), List.of()));
   }
 
   private static Arguments doubt(String name, UnaryOperator<Homes<Address>> handler) {

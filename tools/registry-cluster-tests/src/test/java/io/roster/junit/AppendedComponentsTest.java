@@ -183,12 +183,13 @@ class AppendedComponentsTest {
 
       assertThat(failureOf(call.apply("shift"))).asString().contains("another record");
       var _ = call.apply("swap").orElseThrow();
-      var _ = call.apply("replace").orElseThrow();
+      assertThat(failureOf(call.apply("replace"))).asString().contains("could lose it");
 
       type.set(now);
       cluster.restartAll();
       assertThat(call.apply("read").orElseThrow())
-          .isEqualTo(new Pair<>(new NewHome("Rome", ""), new NewHome("Oslo", "0150")).toString());
+          .isEqualTo(
+              new Pair<>(new NewHome("Riga", "1050"), new NewHome("Oslo", "0150")).toString());
     }
   }
 

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An instance of the former state keeps its own, wherever it stands now. One from the message
  * has none. Any other is new, and is the <i>heir</i> of the record that has vanished from its
- * place. A new record that may as well stem from another one puts its class in doubt.
+ * place. A new record that may as well stem from another one puts its class in doubt. So does one
+ * from the message that makes a value vanish, because its sender may have read and changed the
+ * former record.
  */
 @SuppressWarnings({"ReferenceEquality", "IdentityHashMapUsage"}) // equal records are not the same
 final class RecordHeirs {
@@ -46,6 +48,7 @@ final class RecordHeirs {
   /** Instances that are not new, and have no unknown values unless they are among the formers. */
   private final Set<Object> foreign = Sets.newIdentityHashSet();
 
+  private final Set<Object> received = Sets.newIdentityHashSet();
   private final Set<Object> placed = Sets.newIdentityHashSet();
   private final Set<Object> elements = Sets.newIdentityHashSet();
 
@@ -65,7 +68,8 @@ final class RecordHeirs {
     var it = new RecordHeirs();
     var root = new Former(before.root(), unknown);
     it.index(root);
-    received.forEach(place -> it.foreign.add(place.value));
+    received.forEach(place -> it.received.add(place.value));
+    it.foreign.addAll(it.received);
     before.elements().forEach(place -> it.foreign.add(place.value));
     after.fixed().forEach(place -> it.placed.add(place.value));
     it.addElements(before.elements(), after.elements());
@@ -128,10 +132,13 @@ final class RecordHeirs {
       }
       return same.getFirst();
     }
+    boolean isHeir = inPlace != null && !hasRemained(inPlace);
     if (foreign.contains(now.value)) {
+      if (isHeir && received.contains(now.value) && !valuesOf(inPlace).isEmpty()) {
+        doubts.add(now.owner);
+      }
       return null;
     }
-    boolean isHeir = inPlace != null && !hasRemained(inPlace);
     if (!isHeir && !valuesOf(inPlace).isEmpty()) {
       doubts.add(now.owner); // it may be an update of the record that has moved away
     }

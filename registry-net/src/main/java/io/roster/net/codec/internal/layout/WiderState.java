@@ -165,7 +165,7 @@ public final class WiderState implements PartlyKnown {
           Kind.NOT_ENCODABLE,
           moved.doubts().first()
               + " was stored with a component that this code does not know, and could lose it or"
-              + " give it to another record by moving the record"
+              + " give it to another record by replacing or moving the record"
               + REMEDY);
     }
     UnknownFields fields = moved.fields().without(moved.doubts());

@@ -88,7 +88,7 @@ public final class NodeCommand implements RosterCommand {
       names = "--check",
       description =
           "Do not start: read the options, load the modules, and list what a start would refuse."
-              + " Opens no port or store, and writes nothing.")
+              + " Opens no port or store, and changes no file.")
   private boolean isCheck;
 
   @Option(
