@@ -130,8 +130,10 @@ class JobsTest {
         TestCluster.start(2, event.equals("kill") ? "" : RosterCluster.DATABASE, type, job)) {
       start(cluster, job, 20);
       awaitAttempts(20);
-      String node =
-          cluster.node().fleet().placeOf("job.work/" + keys.getFirst()).orElseThrow().value();
+      String node = "b"; // of two nodes in memory, only the older one goes on alone
+      assertThat(keys)
+          .map(key -> cluster.node().fleet().placeOf("job.work/" + key).orElseThrow().value())
+          .contains(node);
 
       switch (event) {
         case "kill" -> cluster.kill(node);
