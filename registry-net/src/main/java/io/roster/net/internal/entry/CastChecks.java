@@ -101,9 +101,16 @@ final class CastChecks {
         return probe.send(message, host, budget).thenApply(it -> note(type, message, it, answer));
       }
     }
-    return known.isDone()
-        ? known
-        : known.copy().completeOnTimeout(Optional.empty(), budget.toMillis(), MILLISECONDS);
+    if (known.isDone() && !known.isCancelled()) {
+      return known;
+    }
+    var result = new CompletableFuture<Optional<CallFailure>>();
+    var unused =
+        known
+            .exceptionallyCompose(
+                noAnswer -> result.isDone() ? PASSED : refusalOf(message, receiver, budget))
+            .thenAccept(result::complete);
+    return result.completeOnTimeout(Optional.empty(), budget.toMillis(), MILLISECONDS);
   }
 
   /** Returns the refusal of the copied message. One for its content says nothing of the type. */
@@ -124,7 +131,11 @@ final class CastChecks {
     if (ofType.isEmpty() && !(outcome instanceof Request.Outcome.ServerEnded)) {
       answers.remove(type, answer);
     }
-    answer.complete(ofType);
+    if (refusal.isEmpty() && !(outcome instanceof Request.Outcome.ServerEnded)) {
+      answer.cancel(false); // the casts that wait may have more time
+    } else {
+      answer.complete(ofType);
+    }
     return refusal;
   }
 

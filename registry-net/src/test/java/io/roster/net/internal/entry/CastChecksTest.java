@@ -83,6 +83,20 @@ class CastChecksTest {
   }
 
   @Test
+  void a_cast_asks_again_if_the_one_that_it_waits_for_gets_no_answer() {
+    var impatient = cast();
+    var waiting = List.of(cast(), cast());
+
+    probes.getLast().complete(new Outcome.TimedOut(Duration.ofMillis(1)));
+
+    assertThat(impatient).isCompletedWithValue(Optional.empty());
+    assertThat(probes).hasSize(2);
+    refuse(UNKNOWN);
+    assertThat(waiting)
+        .allSatisfy(it -> assertThat(it).isCompletedWithValueMatching(Optional::isPresent));
+  }
+
+  @Test
   void the_refusal_of_one_message_counts_for_no_other() {
     var first = cast();
     var second = cast();
