@@ -30,7 +30,9 @@ import java.util.concurrent.ConcurrentMap;
  *
  * <p>If this node lacks the type, it sends a copy of the message to the receiver's node, as a call
  * to a name that no process has. That node decodes the message first, so it either refuses the type
- * or reports the missing process. Other casts of that type share the answer.
+ * or reports the missing process. Other casts of that type share an acceptance. Otherwise each asks
+ * for itself, because a refusal may be about the content, or come from a node that has restarted
+ * since.
  */
 final class CastChecks {
   private static final ProcessName NOBODY = new ProcessName("$nobody");
@@ -56,8 +58,8 @@ final class CastChecks {
   private final MessageTypes types;
   private final Probe probe;
 
-  /** The refusal of each type, also while it is awaited. */
-  private final ConcurrentMap<TypeOn, CompletableFuture<Optional<CallFailure>>> answers;
+  /** The types that a node has accepted, or is being asked for. */
+  private final ConcurrentMap<TypeOn, CompletableFuture<Boolean>> accepted;
 
   CastChecks(ProcessSystem system, MessageTypes types) {
     this(
@@ -71,13 +73,13 @@ final class CastChecks {
     this.self = self;
     this.types = types;
     this.probe = probe;
-    Cache<TypeOn, CompletableFuture<Optional<CallFailure>>> cache =
+    Cache<TypeOn, CompletableFuture<Boolean>> cache =
         CacheBuilder.newBuilder()
             .ticker(ticker)
             .maximumSize(KNOWN_MAX)
             .expireAfterWrite(KNOWN_TIME)
             .build();
-    answers = cache.asMap();
+    accepted = cache.asMap();
   }
 
   /** Also empty if the receiver's node gives no answer: sending then has its own failure. */
@@ -88,64 +90,53 @@ final class CastChecks {
     }
     NodeName host = receiver.nodeName();
     if (host.equals(self)) {
-      return completedFuture(Optional.of(new CallFailure.NotEncodable(complaintOf(message))));
+      return completedFuture(refusalHere(message));
     }
     var type =
         new TypeOn(
             host, receiver instanceof Pid pid ? pid.node().incarnation() : 0, message.type());
-    var known = answers.get(type);
+    var known = accepted.get(type);
     if (known == null) {
-      var answer = new CompletableFuture<Optional<CallFailure>>();
-      known = answers.putIfAbsent(type, answer);
+      var answer = new CompletableFuture<Boolean>();
+      known = accepted.putIfAbsent(type, answer);
       if (known == null) {
-        return probe.send(message, host, budget).thenApply(it -> note(type, message, it, answer));
+        return probe
+            .send(message, host, budget)
+            .thenApply(
+                outcome -> {
+                  boolean isAccepted = outcome instanceof Request.Outcome.ServerEnded;
+                  if (!isAccepted) {
+                    accepted.remove(type, answer);
+                  }
+                  answer.complete(isAccepted);
+                  return refusalIn(outcome);
+                });
       }
     }
-    if (known.isDone() && !known.isCancelled()) {
-      return known;
+    if (known.getNow(false)) {
+      return PASSED;
     }
-    var result = new CompletableFuture<Optional<CallFailure>>();
-    var unused =
-        known
-            .exceptionallyCompose(
-                noAnswer -> result.isDone() ? PASSED : refusalOf(message, receiver, budget))
-            .thenAccept(result::complete);
-    return result.completeOnTimeout(Optional.empty(), budget.toMillis(), MILLISECONDS);
+    return known
+        .thenCompose(
+            isAccepted ->
+                isAccepted
+                    ? PASSED
+                    : probe.send(message, host, budget).thenApply(CastChecks::refusalIn))
+        .completeOnTimeout(Optional.empty(), budget.toMillis(), MILLISECONDS);
   }
 
-  /** Returns the refusal of the copied message. One for its content says nothing of the type. */
-  private Optional<CallFailure> note(
-      TypeOn type,
-      Operation.Deliver message,
-      Request.Outcome outcome,
-      CompletableFuture<Optional<CallFailure>> answer) {
-    Optional<CallFailure> refusal =
-        outcome instanceof Request.Outcome.Refused(SendResult.NotEncodable why)
-            ? Optional.of(CallFailure.of(why))
-            : Optional.empty();
-    Optional<CallFailure> ofType =
-        refusal.filter(
-            it ->
-                it instanceof CallFailure.NotEncodable(String why)
-                    && why.contains(complaintOf(message)));
-    if (ofType.isEmpty() && !(outcome instanceof Request.Outcome.ServerEnded)) {
-      answers.remove(type, answer);
-    }
-    if (refusal.isEmpty() && !(outcome instanceof Request.Outcome.ServerEnded)) {
-      answer.cancel(false); // the casts that wait may have more time
-    } else {
-      answer.complete(ofType);
-    }
-    return refusal;
+  private static Optional<CallFailure> refusalIn(Request.Outcome outcome) {
+    return outcome instanceof Request.Outcome.Refused(SendResult.NotEncodable why)
+        ? Optional.of(CallFailure.of(why))
+        : Optional.empty();
   }
 
-  /** What each node says that lacks the type. */
-  private String complaintOf(Operation.Deliver message) {
+  private Optional<CallFailure> refusalHere(Operation.Deliver message) {
     try {
       types.require(message.type());
-      throw new IllegalStateException("invariant: this node lacks the type");
+      return Optional.empty();
     } catch (CodecException e) {
-      return String.valueOf(e.getMessage());
+      return Optional.of(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
     }
   }
 

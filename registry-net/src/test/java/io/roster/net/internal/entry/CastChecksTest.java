@@ -51,16 +51,20 @@ class CastChecksTest {
     return checks.refusalOf(message, receiver, Duration.ofHours(1));
   }
 
-  private void refuse(String detail) {
-    probes.getLast().complete(new Outcome.Refused(new SendResult.NotEncodable(detail)));
+  private void accept() {
+    probes.getLast().complete(new Outcome.ServerEnded(receiver, ExitReason.normal()));
+  }
+
+  private void refuse() {
+    probes.getLast().complete(new Outcome.Refused(new SendResult.NotEncodable(UNKNOWN)));
   }
 
   @Test
-  void casts_share_an_answer_for_five_seconds() {
+  void casts_share_an_acceptance_for_five_seconds() {
     var waiting = List.of(cast(), cast());
     assertThat(waiting).noneMatch(CompletableFuture::isDone);
 
-    probes.getLast().complete(new Outcome.ServerEnded(receiver, ExitReason.normal()));
+    accept();
 
     assertThat(waiting).allSatisfy(it -> assertThat(it).isCompletedWithValue(Optional.empty()));
     assertThat(cast()).isCompletedWithValue(Optional.empty());
@@ -70,41 +74,39 @@ class CastChecksTest {
   }
 
   @Test
-  void the_refusal_of_a_type_counts_for_all_casts_until_its_node_restarts() {
-    var waiting = List.of(cast(), cast());
+  void an_acceptance_does_not_outlast_its_node() {
+    var first = cast();
+    accept();
+    assertThat(first).isCompletedWithValue(Optional.empty());
 
-    refuse(UNKNOWN);
-
-    Optional<CallFailure> refusal = Optional.of(new CallFailure.NotEncodable(UNKNOWN));
-    assertThat(waiting).allSatisfy(it -> assertThat(it).isCompletedWithValue(refusal));
-    assertThat(cast()).isCompletedWithValue(refusal);
     receiver = Pid.outside(new NodeId(new NodeName("b"), 2));
+
     assertThat(cast()).isNotDone();
   }
 
   @Test
-  void a_cast_asks_again_if_the_one_that_it_waits_for_gets_no_answer() {
+  void a_refusal_counts_for_no_other_cast() {
+    var first = cast();
+    var second = cast();
+
+    refuse();
+
+    assertThat(first).isCompletedWithValue(Optional.of(new CallFailure.NotEncodable(UNKNOWN)));
+    assertThat(second).isNotDone();
+    accept();
+    assertThat(second).isCompletedWithValue(Optional.empty());
+    assertThat(cast()).isNotDone();
+  }
+
+  @Test
+  void a_cast_asks_for_itself_if_the_one_that_it_waits_for_gets_no_answer() {
     var impatient = cast();
-    var waiting = List.of(cast(), cast());
+    var waiting = cast();
 
     probes.getLast().complete(new Outcome.TimedOut(Duration.ofMillis(1)));
 
     assertThat(impatient).isCompletedWithValue(Optional.empty());
-    assertThat(probes).hasSize(2);
-    refuse(UNKNOWN);
-    assertThat(waiting)
-        .allSatisfy(it -> assertThat(it).isCompletedWithValueMatching(Optional::isPresent));
-  }
-
-  @Test
-  void the_refusal_of_one_message_counts_for_no_other() {
-    var first = cast();
-    var second = cast();
-
-    refuse("expected a variant");
-
-    assertThat(first).isCompletedWithValueMatching(Optional::isPresent);
-    assertThat(second).isCompletedWithValue(Optional.empty());
-    assertThat(cast()).isNotDone();
+    refuse();
+    assertThat(waiting).isCompletedWithValueMatching(Optional::isPresent);
   }
 }
