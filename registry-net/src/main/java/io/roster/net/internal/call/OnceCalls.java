@@ -72,6 +72,9 @@ public final class OnceCalls {
    * the same text is recognised, whatever another node reads from it.
    */
   public static <M> WorkerRef<M> withKey(WorkerRef<M> ref, String key, String text) {
+    if (ref instanceof DrilledRef<M> drilled) {
+      return new DrilledRef<>(withKey(drilled.plain(), key, text));
+    }
     WorkerRef<M> keyed = ref.withKey(key);
     int hash = Hashing.murmur3_32_fixed().hashString(text, UTF_8).asInt();
     return keyed instanceof OnceRef<M> once
