@@ -76,15 +76,19 @@ final class NodeProperties {
         // A list comes whole from one source.
         var binder = new Binder(List.of(source), placeholders);
         for (var name : names.filter(RosterSettings.OF_MODULES::isAncestorOf)) {
-          boolean isItem = name.isNumericIndex(name.getNumberOfElements() - 1);
+          // Spring takes a number at the end of any variable for an index.
+          boolean isItem =
+              name.isNumericIndex(name.getNumberOfElements() - 1)
+                  && source.getConfigurationProperty(name.getParent().append("[0]")) != null;
           var key = isItem ? name.getParent() : name;
           ConfigurationProperty property = source.getConfigurationProperty(name);
-          if (property != null && SettingValues.covers(key.toString())) {
+          String spelling = key.toString().replaceFirst("\\[(\\d+)]$", "-$1");
+          if (property != null && SettingValues.covers(spelling)) {
             found.computeIfAbsent(
-                SettingValues.plain(key.toString()),
+                SettingValues.plain(spelling),
                 unused ->
                     new Given(
-                        key.toString(),
+                        spelling,
                         isItem
                             ? binder.bind(key, Bindable.listOf(String.class)).orElseGet(List::of)
                             : binder.bind(key, Bindable.of(String.class)).orElseGet(() -> ""),

@@ -79,6 +79,22 @@ class NodePropertiesTest {
   }
 
   @Test
+  void a_variable_that_ends_with_a_number_is_an_item_only_beside_a_first_one() {
+    Map<String, Object> variables =
+        Map.of(
+            "ROSTER_SETTINGS_SHOP_TIER_1", "gold",
+            "ROSTER_SETTINGS_SHOP_TAGS_0", "p",
+            "ROSTER_SETTINGS_SHOP_TAGS_1", "q");
+
+    var settings = read(Map.of("roster.name", "a"), variables).settings();
+
+    assertThat(settings.find("roster.settings.shop.tier-1").orElseThrow().value())
+        .isEqualTo("gold");
+    assertThat(settings.find("roster.settings.shop.tags").orElseThrow().value())
+        .isEqualTo(List.of("p", "q"));
+  }
+
+  @Test
   void a_wrong_setting_has_its_file_and_line_but_not_its_value() throws IOException {
     String yaml =
         "roster:\n  name: a\n  settings.shop:\n    cart-max: hunter2\n    banner: ${NOT_SET}";
