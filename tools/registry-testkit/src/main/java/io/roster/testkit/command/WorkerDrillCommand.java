@@ -1,11 +1,15 @@
 package io.roster.testkit.command;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.drill.workers.StoreChoice;
 import io.roster.testkit.drill.workers.WorkerDrill;
 import java.io.IOException;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code roster drill workers}. */
 @Command(
@@ -23,12 +27,28 @@ import picocli.CommandLine.Mixin;
     })
 public final class WorkerDrillCommand implements RosterCommand {
 
+  /** With longer pauses, a short outage could pass between two writes. */
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+
   @Mixin private final DrillRunner runner = new DrillRunner();
   @Mixin private final Ipv6Option ipv6 = new Ipv6Option();
   @Mixin private final FaultArguments arguments = new FaultArguments();
 
+  @Option(
+      names = "--write-every",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description =
+          "How long each client waits between its writes to one worker, up to 2s. A longer time"
+              + " lowers the load, for a machine that the drill keeps busy. Default: 200ms.")
+  private Duration pause = WorkerDrill.USUAL_PAUSE;
+
   @Override
   public Integer call() throws InterruptedException, IOException {
+    checkArgument(
+        pause.isPositive() && pause.compareTo(PAUSE_MAX) <= 0,
+        "--write-every: expected 1ms to 2s, got: %sms",
+        pause.toMillis());
     var options = arguments.options(StoreChoice::possibleFaults);
     if (options.needsNetwork() || ipv6.isOn()) {
       runner.requireNamespaces();
@@ -36,7 +56,7 @@ public final class WorkerDrillCommand implements RosterCommand {
     return runner.run(
         (logs, out) -> {
           runner.progress("seed " + options.seed());
-          var verdict = WorkerDrill.run(options, ipv6.isOn(), logs, runner::progress);
+          var verdict = WorkerDrill.run(options, pause, ipv6.isOn(), logs, runner::progress);
           out.print(verdict.table().text());
           out.println(verdict.summary());
           verdict.complaints().forEach(complaint -> out.println("complaint: " + complaint));

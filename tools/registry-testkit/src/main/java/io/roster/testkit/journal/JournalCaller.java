@@ -20,8 +20,6 @@ import java.util.concurrent.locks.LockSupport;
 final class JournalCaller {
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration WRITE_PAUSE = Duration.ofMillis(200);
-  private static final Duration READ_PAUSE = Duration.ofMillis(750);
 
   /** Calls find such a journal running, passivated, or in between. */
   private static final Duration IDLE_PAUSE_MAX = Duration.ofSeconds(12);
@@ -55,11 +53,11 @@ final class JournalCaller {
   }
 
   /** Writes consecutive numbers until {@link #finish}. */
-  void keepWriting() {
+  void keepWriting(Duration writePause) {
     long number = 1;
     do {
       System.out.println(write(number++).toLine());
-    } while (pause(WRITE_PAUSE));
+    } while (pause(writePause));
     System.out.println(new WriterEntries(journal, writer, refused).toLine(WriterEntries.REFUSED));
   }
 
@@ -109,8 +107,9 @@ final class JournalCaller {
   }
 
   /** Reads until {@link #finish}. A failed read is not repeated. */
-  void keepReading() {
-    while (pause(READ_PAUSE)) {
+  void keepReading(Duration writePause) {
+    // Not a multiple, so that reads fall at all times between the writes.
+    while (pause(writePause.multipliedBy(15).dividedBy(4))) {
       var _ = read();
     }
   }

@@ -6,14 +6,15 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.agent.ClientAgent;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Writes consecutive numbers to all journals in parallel, retries each until it is acknowledged,
- * reads the journals, and prints the results. Commands on standard input: {@code write}, {@code
- * finish}, {@code read}.
+ * reads the journals, and prints the results. Commands on standard input: {@code write MILLIS},
+ * {@code finish}, {@code read}.
  */
 public final class JournalClientMain {
 
@@ -38,8 +39,9 @@ public final class JournalClientMain {
   private void on(AgentLine line) {
     switch (line.verb()) {
       case "write" -> {
-        forEachJournal(JournalCaller::keepWriting);
-        forEachJournal(JournalCaller::keepReading);
+        var pause = Duration.ofMillis(line.longNumber(0));
+        forEachJournal(caller -> caller.keepWriting(pause));
+        forEachJournal(caller -> caller.keepReading(pause));
       }
       case "finish" -> {
         callers.forEach(JournalCaller::finish);

@@ -17,6 +17,8 @@ class WorkerDrillCommandTest {
         "--faults flood|expected one of pause, kill, sigterm, drain-kill, join, rolling, split, link, kill-all, store-kill, store-failover, store-cut, fill, got: flood",
         "--nodes 2 --faults kill|expected 3 nodes or more, got: 2",
         "--seconds some|expected a whole number, got: some",
+        "--write-every 3s|--write-every: expected 1ms to 2s, got: 3000ms",
+        "--write-every 0s|--write-every: expected 1ms to 2s, got: 0ms",
         "--faults kill-all|the fault kill-all needs a SQL store",
         "--faults store-cut --store jdbc:sqlite:a.db|the fault store-cut needs PostgreSQL",
         "--faults store-kill --store jdbc:postgresql://127.0.0.1/a?password=hunter2|the fault store-kill needs --store postgres",

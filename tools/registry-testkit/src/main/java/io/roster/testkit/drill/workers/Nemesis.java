@@ -21,6 +21,7 @@ final class Nemesis {
   private static final Duration WARM_UP = Duration.ofSeconds(5);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
   private static final int STEAL_PERCENT_MIN = 3;
+  private static final int BUSY_PERCENT_MIN = 90;
 
   /** The longest time from the start of a drain to the kill of its target. */
   private static final Duration DRAIN_MAX = Duration.ofMillis(500);
@@ -83,14 +84,17 @@ final class Nemesis {
       var cpu = CpuTimes.read();
       faults++;
       inject(order.removeFirst());
-      progress.accept("  recovered: " + recovery.await(beginNanos) + stealSince(cpu));
+      progress.accept("  recovered: " + recovery.await(beginNanos) + cpuSince(cpu));
     }
   }
 
-  /** Explains late answers on a virtual machine. */
-  private static String stealSince(CpuTimes before) {
-    long percent = CpuTimes.read().percentStolenSince(before);
-    return percent < STEAL_PERCENT_MIN ? "" : " (CPU steal: %d %%)".formatted(percent);
+  /** Explains late answers. */
+  private static String cpuSince(CpuTimes before) {
+    var now = CpuTimes.read();
+    long busy = now.percentBusySince(before);
+    long stolen = now.percentStolenSince(before);
+    return (busy < BUSY_PERCENT_MIN ? "" : " (CPU busy: %d %%)".formatted(busy))
+        + (stolen < STEAL_PERCENT_MIN ? "" : " (CPU steal: %d %%)".formatted(stolen));
   }
 
   private void inject(WorkerFault fault) throws InterruptedException {

@@ -25,6 +25,9 @@ import java.util.function.Predicate;
  */
 public final class WorkerDrill {
 
+  /** The time between the writes of one client to one worker. */
+  public static final Duration USUAL_PAUSE = Duration.ofMillis(200);
+
   private static final int JOURNALS = 40;
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
   private static final Poll POLL = Poll.everyMillis(50);
@@ -52,7 +55,11 @@ public final class WorkerDrill {
    * started. With {@code isIpv6}, the nodes run in network namespaces that have only IPv6.
    */
   public static WorkerVerdict run(
-      WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
+      WorkerDrillOptions options,
+      Duration pause,
+      boolean isIpv6,
+      Path logs,
+      Consumer<String> progress)
       throws InterruptedException {
     // Copying the objects of its start a second time would pause a new node for up to 0.3 s.
     List<String> jvmOptions = List.of("-XX:MaxTenuringThreshold=0");
@@ -63,12 +70,12 @@ public final class WorkerDrill {
             new DrillStage.Site(logs, isIpv6),
             contents,
             progress,
-            (cluster, nemesis) -> new WorkerDrill(options, cluster, nemesis, progress).run()));
+            (cluster, nemesis) -> new WorkerDrill(options, cluster, nemesis, progress).run(pause)));
   }
 
-  private WorkerHistory run() throws InterruptedException {
+  private WorkerHistory run(Duration pause) throws InterruptedException {
     start();
-    nemesis.warmUp(() -> clients.forEach(JournalClient::write));
+    nemesis.warmUp(() -> clients.forEach(client -> client.write(pause)));
     try {
       nemesis.injectFaults(this::awaitAnswers);
       // A journal has two processes while it moves, and the final count expects one.

@@ -35,7 +35,7 @@ class WorkerDrillIT {
             StoreChoice.MEMORY,
             0);
 
-    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
+    var verdict = run(options);
 
     assertSafe(verdict);
     assertThat(verdict.faults()).isEqualTo(3);
@@ -56,7 +56,7 @@ class WorkerDrillIT {
             StoreChoice.MEMORY,
             0);
 
-    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
+    var verdict = run(options);
 
     assertSafe(verdict);
     assertThat(verdict.faults()).isEqualTo(1);
@@ -77,7 +77,7 @@ class WorkerDrillIT {
             StoreChoice.POSTGRES,
             0);
 
-    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
+    var verdict = run(options);
 
     assertSafe(verdict);
     assertThat(verdict.faults()).isEqualTo(options.faults().size());
@@ -96,10 +96,14 @@ class WorkerDrillIT {
     var options =
         new WorkerDrillOptions(4, faults, Duration.ZERO, hold, 1, new StoreChoice(store), 3);
 
-    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
+    var verdict = run(options);
 
     assertSafe(verdict);
     assertThat(verdict.faults()).isEqualTo(faults.size());
+  }
+
+  private WorkerVerdict run(WorkerDrillOptions options) throws InterruptedException {
+    return WorkerDrill.run(options, WorkerDrill.USUAL_PAUSE, false, logs, System.err::println);
   }
 
   private static void assertSafe(WorkerVerdict verdict) {

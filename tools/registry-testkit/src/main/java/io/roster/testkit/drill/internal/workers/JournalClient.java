@@ -52,8 +52,8 @@ public final class JournalClient {
   }
 
   /** Starts writing and reading, and returns at once. */
-  public void write() {
-    program.writeLine(AgentLine.of("write").toString());
+  public void write(Duration pause) {
+    program.writeLine(AgentLine.of("write", pause.toMillis()).toString());
   }
 
   /** Stops writing and waits for the pending writes. */
