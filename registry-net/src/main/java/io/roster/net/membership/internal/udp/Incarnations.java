@@ -148,7 +148,14 @@ public record Incarnations(String cluster, Keyring keyring, Clock clock) {
     return replies;
   }
 
+  /** A node also hangs up if it stops, or if a new JVM is slow to encrypt its first question. */
   private static Reply request(
+      StreamClient client, InetSocketAddress node, byte[] request, Duration timeout) {
+    Reply first = requestOnce(client, node, request, timeout);
+    return first.isRefusal() ? requestOnce(client, node, request, timeout) : first;
+  }
+
+  private static Reply requestOnce(
       StreamClient client, InetSocketAddress node, byte[] request, Duration timeout) {
     try {
       StreamMessage message = StreamCodec.decode(client.request(node, request, timeout));
