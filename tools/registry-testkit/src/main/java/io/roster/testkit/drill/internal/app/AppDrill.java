@@ -243,7 +243,10 @@ public final class AppDrill {
           });
     }
     deploy.read(readings, readJournals());
-    say("so far, " + new DeploySummary(deploy.steps()).counts());
+    // Only the return of a killed node shows which findings are apart.
+    if (readings.size() == plan.nodes().names().size()) {
+      say("so far, " + new DeploySummary(deploy.steps()).counts());
+    }
   }
 
   private void round(AppFault fault) throws IOException, InterruptedException {
