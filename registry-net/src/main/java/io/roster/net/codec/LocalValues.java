@@ -41,11 +41,13 @@ final class LocalValues implements LocalCodec<CodecException> {
 
   private final AliasTable table;
   private final MessageLayouts messages;
+  private final WiderMessages widerMessages;
   private final Map<Type, TypeCodec> codecs = new ConcurrentHashMap<>();
   private final Map<Type, LayoutCheck> layouts = new ConcurrentHashMap<>();
 
-  LocalValues(AliasTable table) {
+  LocalValues(AliasTable table, WiderMessages widerMessages) {
     this.table = table;
+    this.widerMessages = widerMessages;
     messages = new MessageLayouts(table);
   }
 
@@ -56,7 +58,9 @@ final class LocalValues implements LocalCodec<CodecException> {
       return value;
     }
     try {
-      return table.dynamic().copy(new Copier(), value);
+      Object copy = table.dynamic().copy(new Copier(), value);
+      widerMessages.onCopy(value, copy);
+      return copy;
     } catch (CodecException | RuntimeException | StackOverflowError e) {
       return value;
     }
@@ -249,7 +253,7 @@ final class LocalValues implements LocalCodec<CodecException> {
     MessageBody body = table.declared(declared).entryOf(reply.type(), in).body();
     messages.checkParts(reply, "", body);
     in.setAliasCheck((alias, part) -> messages.checkParts(reply, alias, part));
-    return TypeCodec.read(reply.type(), body, in);
+    return widerMessages.read(reply.type(), body, in, WiderMessages.Origin.REPLY);
   }
 
   @Override

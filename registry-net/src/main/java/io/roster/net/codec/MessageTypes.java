@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.WiderMessages.Origin;
 import io.roster.net.codec.internal.Shape;
 import io.roster.net.codec.internal.WireReader;
 import io.roster.net.codec.internal.WireWriter;
@@ -49,11 +50,12 @@ public final class MessageTypes {
 
   private final AliasTable table;
   private final LocalValues local;
+  private final WiderMessages wider = new WiderMessages(Runtime.getRuntime().maxMemory() / 16);
   private final ReplyHandles handles = new ReplyHandles();
 
   private MessageTypes(AliasTable table) {
     this.table = table;
-    local = new LocalValues(table);
+    local = new LocalValues(table, wider);
   }
 
   public static Builder builder() {
@@ -83,15 +85,32 @@ public final class MessageTypes {
   }
 
   /**
+   * Like {@link #encode}, but a message that has been decoded keeps the components that its class
+   * lacks. An {@link Encoded} message is a client's.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public Encoded.Outbound encodeToSend(@Nullable Object value, boolean isReply)
+      throws CodecException {
+    Object message = Shape.requireValue(value, "a message");
+    return message instanceof Encoded bytes
+        ? new Encoded.Outbound(bytes, true)
+        : wider.outbound(message, encode(message), isReply);
+  }
+
+  /**
    * Decodes a message whose alias is {@code type}. Invalid input causes no exception other than
    * {@link CodecException}.
    */
   public Object decode(String type, ByteString value, ReplyAddresses replies)
       throws CodecException {
-    return TypeCodec.read(
-        type,
-        table.entryOf(type).body(),
-        new WireReader(value, replies, WireReader.Source.MESSAGE));
+    return decode(type, value, replies, Origin.NODE);
+  }
+
+  private Object decode(String type, ByteString value, ReplyAddresses replies, Origin origin)
+      throws CodecException {
+    var in = new WireReader(value, replies, WireReader.Source.MESSAGE);
+    return wider.read(type, table.entryOf(type).body(), in, origin);
   }
 
   /**
@@ -111,7 +130,7 @@ public final class MessageTypes {
   public Object decodeReply(String type, ByteString value, Type declared, ReplyAddresses replies)
       throws CodecException {
     var in = new WireReader(value, replies, WireReader.Source.MESSAGE);
-    return TypeCodec.read(type, table.declared(declared).entryOf(type, in).body(), in);
+    return wider.read(type, table.declared(declared).entryOf(type, in).body(), in, Origin.REPLY);
   }
 
   /**
@@ -121,7 +140,7 @@ public final class MessageTypes {
   public Object decodeFromClient(Encoded message, ProcessSystem system) throws CodecException {
     // Alias ids start at one, so a reply to zero is dropped.
     Alias replyTo = message.replyTo().orElseGet(() -> new Alias(system.node(), 0));
-    return decode(message.type(), message.value(), alias -> ReplyTo.of(system, replyTo));
+    return decode(message.type(), message.value(), alias -> ReplyTo.of(system, replyTo), Origin.CLIENT);
   }
 
   /**

@@ -112,7 +112,7 @@ public final class Slots {
       throws IOException {
     Mark mark = Mark.ofTag(tag);
     if (mark == null) {
-      in.in().skipField(tag);
+      in.skipComponent(tag);
       return;
     }
     long varint = in.in().readRawVarint64();

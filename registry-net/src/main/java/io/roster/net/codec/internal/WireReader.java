@@ -24,6 +24,7 @@ public final class WireReader {
   private final ReplyAddresses replies;
   private int depth;
   private int elements;
+  private boolean hasSkipped;
   private final Source source;
   private @Nullable Map<Integer, Object> shared;
   private @Nullable AliasCheck aliasCheck;
@@ -50,6 +51,21 @@ public final class WireReader {
 
   public CodedInputStream in() {
     return in;
+  }
+
+  /** The whole message. */
+  public ByteString bytes() {
+    return bytes;
+  }
+
+  /** Skips a component that the reader's class lacks. */
+  void skipComponent(int tag) throws IOException {
+    hasSkipped = true;
+    in.skipField(tag);
+  }
+
+  public boolean hasSkipped() {
+    return hasSkipped;
   }
 
   public ReplyAddresses replies() {

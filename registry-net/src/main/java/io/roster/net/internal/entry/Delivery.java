@@ -232,9 +232,8 @@ final class Delivery {
   }
 
   private void reply(CallResult.Replied<?> replied) {
-    Object value = replied.value();
     try {
-      var encoded = value instanceof Encoded bytes ? bytes : node.types.encode(value);
+      Encoded encoded = node.types.encodeToSend(replied.value(), true).encoded();
       measure(replied);
       finish(new Result.Reply(encoded.type(), encoded.value()));
     } catch (CodecException e) {

@@ -124,8 +124,8 @@ public final class RemoteSignals implements RemoteRouter {
       Pid from, Destination to, Signal.Message message, CallMonitor monitor, boolean isAdmitted) {
     Content.Body body;
     try {
-      Object content = message.body();
-      var encoded = content instanceof Encoded bytes ? bytes : types.encode(content);
+      var outbound = types.encodeToSend(message.body(), to instanceof Alias);
+      Encoded encoded = outbound.encoded();
       Optional<Alias> replyTo = encoded.replyTo();
       if (replyTo.isEmpty()
           && monitor == CallMonitor.BEGINS
@@ -140,7 +140,7 @@ public final class RemoteSignals implements RemoteRouter {
               replyTo,
               message.budgetMillis(),
               carriedMonitor(from, to, message, monitor, replyTo),
-              content instanceof Encoded);
+              outbound.isFromClient());
     } catch (CodecException e) {
       var why = new SendResult.NotEncodable(String.valueOf(e.getMessage()));
       notifyCaller(from, to, why, typeOf(message.body()));

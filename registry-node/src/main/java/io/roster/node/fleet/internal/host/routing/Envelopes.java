@@ -196,7 +196,7 @@ public final class Envelopes {
             activation.ownership().shard(), activation.name(), activation.ownership().type());
     Ref monitor = message.monitor();
     if (monitor == null) {
-      return Optional.of(accepted(to, message));
+      return refuseIfWider(message) ? Optional.empty() : Optional.of(accepted(to, message));
     }
     Alias call = CallProbes.addressOf(monitor);
     if (call.node().equals(system.node())) {
@@ -213,6 +213,29 @@ public final class Envelopes {
     var envelope = new Incoming(call.node(), letter, message);
     envelope.wasHandled = wasHandled;
     return Optional.of(envelope);
+  }
+
+  /** A client's call that has come with a move would lose its unknown components in a letter. */
+  private boolean refuseIfWider(Signal.Message message) {
+    try {
+      var out = message.hasDeadline() ? types.encodeToSend(message.body(), false) : null;
+      if (out == null || !isPassedOn(out, null)) {
+        return false;
+      }
+      probes.refuse(out.encoded().replyTo().orElseThrow(), "its worker has moved again");
+      return true;
+    } catch (CodecException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether these are a client's bytes with a reply address that a letter cannot carry, because its
+   * receiver puts in that of the letter's own call. A client's cast has the address zero.
+   */
+  private static boolean isPassedOn(Encoded.Outbound out, @Nullable Request call) {
+    Alias to = out.isFromClient() ? out.encoded().replyTo().orElse(null) : null;
+    return to != null && (call == null ? to.id() != 0 : !to.equals(call.alias()));
   }
 
   /** A cast whose sender has been told {@code Delivered}. */
@@ -500,9 +523,13 @@ public final class Envelopes {
         return new Contents("", ByteString.EMPTY, false, budget, "");
       }
       Object body = message.body();
-      Encoded encoded = body instanceof Encoded bytes ? bytes : types.encode(body);
+      Encoded.Outbound out = types.encodeToSend(body, false);
+      if (!(body instanceof Encoded) && isPassedOn(out, request)) {
+        out = new Encoded.Outbound(types.encode(body), false);
+      }
+      Encoded encoded = out.encoded();
       return new Contents(
-          encoded.type(), encoded.value(), body instanceof Encoded, budget, message.traceparent());
+          encoded.type(), encoded.value(), out.isFromClient(), budget, message.traceparent());
     }
 
     private SendResult send(NodeId owner, Letter letter) {

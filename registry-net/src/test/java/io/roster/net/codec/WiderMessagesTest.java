@@ -1,0 +1,73 @@
+package io.roster.net.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.net.codec.WiderMessages.Origin;
+import io.roster.net.codec.internal.WireReader;
+import io.roster.net.wire.IdentityWire;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Old code reads a message of newer code. */
+class WiderMessagesTest {
+
+  record Old(List<String> tags) {}
+
+  record New(List<String> tags, String note) {}
+
+  private final MessageTypes old = MessageTypes.builder().register("m", Old.class).build();
+
+  private static Encoded sent(String note) throws CodecException {
+    var message = new New(new ArrayList<>(List.of("a")), note);
+    return MessageTypes.builder().register("m", New.class).build().encode(message);
+  }
+
+  private Old received() throws CodecException {
+    return (Old) old.decode("m", sent("x").value(), IdentityWire.NO_REPLIES);
+  }
+
+  @Test
+  void a_message_and_its_copy_leave_as_they_came_but_an_equal_one_does_not() throws CodecException {
+    Old message = received();
+    Object copy = LayoutChangesTest.local(old).isolate(message);
+
+    assertThat(copy).isNotSameAs(message);
+    assertThat(old.encodeToSend(message, false).encoded()).isEqualTo(sent("x"));
+    assertThat(old.encodeToSend(copy, false).encoded()).isEqualTo(sent("x"));
+    assertThat(old.encodeToSend(new Old(message.tags()), false).encoded()).isEqualTo(sent(""));
+  }
+
+  @Test
+  void a_message_that_was_changed_in_place_leaves_as_it_is_now() throws CodecException {
+    Old message = received();
+
+    message.tags().add("b");
+
+    assertThat(old.encodeToSend(message, false).encoded()).isEqualTo(old.encode(message));
+  }
+
+  @Test
+  void the_bytes_of_a_reply_leave_only_as_a_reply() throws CodecException {
+    Object reply = old.decodeReply("m", sent("x").value(), Old.class, IdentityWire.NO_REPLIES);
+
+    assertThat(old.encodeToSend(reply, true).encoded()).isEqualTo(sent("x"));
+    assertThat(old.encodeToSend(reply, false).encoded()).isEqualTo(sent(""));
+  }
+
+  @Test
+  void the_bytes_of_a_client_stay_marked_and_the_oldest_are_forgotten() throws CodecException {
+    var wider = new WiderMessages(15_000);
+    Encoded large = sent("x".repeat(10_000));
+    var messages = new ArrayList<Object>();
+    for (int i = 0; i < 2; i++) {
+      var in = new WireReader(large.value(), IdentityWire.NO_REPLIES, WireReader.Source.MESSAGE);
+      messages.add(wider.read("m", old.codecOf(Old.class).body(), in, Origin.CLIENT));
+    }
+
+    assertThat(wider.outbound(messages.getFirst(), sent(""), false))
+        .isEqualTo(new Encoded.Outbound(sent(""), false));
+    assertThat(wider.outbound(messages.getLast(), sent(""), false))
+        .isEqualTo(new Encoded.Outbound(large, true));
+  }
+}
