@@ -29,6 +29,7 @@ import io.roster.net.internal.codec.PartlyKnown;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.Packed;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,12 +76,12 @@ final class LocalValues implements LocalCodec<CodecException> {
       @Nullable Function<Object, ?> onLoad)
       throws CodecException {
     Snapshot last = previous instanceof PartlyKnown.Receiving it ? it.state() : previous;
-    Object message = previous instanceof PartlyKnown.Receiving it ? it.message() : null;
+    List<Object> received = previous instanceof PartlyKnown.Receiving it ? it.messages() : List.of();
     Snapshot known = snapshotOfKnown(type, state, last, bytesMax, onLoad);
     if (!(last instanceof WiderState wider)) {
       return known;
     }
-    Snapshot whole = wider.next(known, state, onLoad != null, message);
+    Snapshot whole = wider.next(known, state, onLoad != null, received);
     if (whole.size() > bytesMax) {
       throw new CodecException(
           Kind.LIMIT,

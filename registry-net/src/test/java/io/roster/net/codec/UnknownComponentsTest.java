@@ -119,7 +119,7 @@ class UnknownComponentsTest {
       S next = handler.apply(state);
       Snapshot basis =
           message != null && last instanceof PartlyKnown wider
-              ? new PartlyKnown.Receiving(wider, message)
+              ? new PartlyKnown.Receiving(wider, List.of(message))
               : last;
       last = local.snapshot(type, next, basis, 9_000, isCopy ? it -> it : null);
       state = next;
@@ -367,6 +367,43 @@ class UnknownComponentsTest {
     var released = new OldCode<Homes<Address>>(OLD_HOMES, worker.row.withoutGuard(), false);
     released.handle(null, handler);
     assertThat(load(NEW_HOMES, released.row)).asString().doesNotContain("0150", "9999");
+  }
+
+  record Noted(String note, Optional<String> nick, List<String> tags) {}
+
+  record Counting(String note, Optional<String> nick, List<String> tags, long count) {}
+
+  @Test
+  void an_empty_value_that_all_records_share_causes_no_doubt() throws CodecException {
+    Type now = new TypeToken<Two<Counting, Counting>>() {}.getType();
+    Row stored =
+        store(
+            now,
+            new Two<>(
+                new Counting("", Optional.empty(), List.of(), 1),
+                new Counting("b", Optional.of("b"), List.of("b"), 2)));
+    var worker =
+        new OldCode<Two<Noted, Noted>>(
+            new TypeToken<Two<Noted, Noted>>() {}.getType(), stored, false);
+
+    worker.handle(
+        null,
+        it ->
+            new Two<>(
+                new Noted("a", Optional.of("a"), List.of("a")),
+                new Noted("", Optional.empty(), List.of())));
+    worker.handle(
+        null,
+        it ->
+            new Two<>(
+                new Noted("", Optional.empty(), List.of()),
+                new Noted("c", Optional.of("c"), List.of("c"))));
+
+    assertThat(load(now, worker.row))
+        .isEqualTo(
+            new Two<>(
+                new Counting("", Optional.empty(), List.of(), 1),
+                new Counting("c", Optional.of("c"), List.of("c"), 2)));
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.CallResult;
+import io.roster.core.server.Follow;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.config.NodeOptions;
@@ -144,8 +145,14 @@ class AppendedComponentsTest {
     @Override
     public Next<Pair<OldHome>> handle(Change change, Pair<OldHome> it) {
       change.reply().reply(it.toString());
+      if (change.order().equals("replace, and go on")) {
+        return new Next.Proceed<>(
+            new Pair<>(change.home().orElseThrow(), it.b()),
+            new Follow.Continue(new Change("keep", Optional.empty(), change.reply())));
+      }
       return Next.proceed(
           switch (change.order()) {
+            case "keep" -> it;
             case "swap" -> new Pair<>(it.b(), it.a());
             case "shift" -> new Pair<>(new OldHome("Bern"), it.a());
             default -> new Pair<>(change.home().orElseThrow(), it.b());
@@ -166,13 +173,16 @@ class AppendedComponentsTest {
     }
   }
 
-  @Test
-  void values_follow_their_records_also_after_a_message_has_failed() {
-    var old = WorkerType.perId("pair", OldPairs.class, _ -> new OldPairs());
+  @ParameterizedTest(name = "{0}, with rollback: {1}")
+  @CsvSource({"DEFAULT, true", "DEFAULT, false", "VOTERS, false"})
+  void values_follow_their_records_also_after_a_message_has_failed(Mode mode, boolean rollsBack) {
+    var plain = WorkerType.perId("pair", OldPairs.class, _ -> new OldPairs());
+    var delayed = plain.withDurability(new Durability.Interval(Duration.ofHours(1)));
+    var old = rollsBack ? plain : delayed.withoutRollback();
     var now = WorkerType.perId("pair", NewPairs.class, _ -> new NewPairs());
     var type = new AtomicReference<WorkerType<?, Change, String>>(now);
     RosterModule pairs = context -> context.worker(type.get());
-    try (var cluster = TestCluster.start(1, RosterCluster.DATABASE, pairs)) {
+    try (var cluster = mode.start(1, RosterCluster.DATABASE, pairs)) {
       var rome = Optional.of(new OldHome("Rome"));
       Function<String, CallResult<String>> call =
           order ->
@@ -184,6 +194,7 @@ class AppendedComponentsTest {
       assertThat(failureOf(call.apply("shift"))).asString().contains("another record");
       var _ = call.apply("swap").orElseThrow();
       assertThat(failureOf(call.apply("replace"))).asString().contains("could lose it");
+      assertThat(failureOf(call.apply("replace, and go on"))).asString().contains("could lose it");
 
       type.set(now);
       cluster.restartAll();

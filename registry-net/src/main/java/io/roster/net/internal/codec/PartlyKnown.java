@@ -1,15 +1,16 @@
 package io.roster.net.internal.codec;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 
 /** An encoded state with components that other code has stored, and that its type lacks. */
 public interface PartlyKnown extends Snapshot {
 
   /**
-   * Stands for {@code state} as the previous snapshot, if {@code message} has caused the change.
-   * The records of the message get no unknown components.
+   * Stands for {@code state} as the previous snapshot, if {@code messages} have caused the change.
+   * Their records get no unknown components.
    */
-  record Receiving(PartlyKnown state, Object message) implements Snapshot {
+  record Receiving(PartlyKnown state, List<Object> messages) implements Snapshot {
     @Override
     public ByteString bytes() {
       return state.bytes();

@@ -2,6 +2,15 @@ package io.roster.net.codec.internal.layout;
 
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.roster.net.codec.internal.collection.Inspection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Currency;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.OptionalDouble;
 import io.roster.net.codec.internal.layout.RecordSearch.Place;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +51,16 @@ final class RecordHeirs {
       return inner == null ? null : new Former(inner, fields.nested(variant, number));
     }
   }
+
+  private static final List<Object> EMPTY =
+      List.of(
+          "",
+          Optional.empty(),
+          OptionalInt.empty(),
+          OptionalLong.empty(),
+          OptionalDouble.empty(),
+          Duration.ZERO,
+          Instant.EPOCH);
 
   private final Map<Object, List<Former>> formers = new IdentityHashMap<>();
 
@@ -184,23 +203,34 @@ final class RecordHeirs {
   }
 
   /**
-   * How many components a new record may have taken from a former one. Numbers are often equal by
-   * chance, so they count only where the identity of the records is lost.
+   * How many components a new record may have taken from a former one. Numbers and empty values
+   * are often the same by chance, so they count only where the identity of the records is lost.
    */
   private static int likeness(Place now, Place was) {
     int count = 0;
     for (int i = 0; i < now.components.size(); i++) {
       Object part = now.components.get(i);
       Object old = was.components.get(i);
-      boolean isScalar =
-          part instanceof Number
-              || part instanceof Boolean
-              || part instanceof Character
-              || part instanceof Enum;
-      if (now.isCopy ? Objects.equals(part, old) : part == old && !isScalar) {
+      if (now.isCopy ? Objects.equals(part, old) : part == old && !isCommon(part)) {
         count++;
       }
     }
     return count;
+  }
+
+  /** Whether unrelated records are likely to have this instance. */
+  private static boolean isCommon(@Nullable Object part) {
+    return switch (part) {
+      case Collection<?> it -> it.isEmpty() && Inspection.of(it).traits().kind().isImmutable();
+      case Map<?, ?> it -> it.isEmpty() && Inspection.of(it).traits().kind().isImmutable();
+      case null -> true;
+      default ->
+          part instanceof Number
+              || part instanceof Boolean
+              || part instanceof Character
+              || part instanceof Enum
+              || part instanceof Currency
+              || EMPTY.stream().anyMatch(empty -> empty.equals(part));
+    };
   }
 }

@@ -47,15 +47,15 @@ public final class WiderState implements PartlyKnown {
       return RecordSearch.of(table, owners, body, state, isCopy);
     }
 
-    List<Place> recordsIn(@Nullable Object message) {
-      if (message == null || table.find(message.getClass()) == null) {
-        return List.of();
+    Stream<Place> recordsIn(Object message) {
+      if (table.find(message.getClass()) == null) {
+        return Stream.empty();
       }
       try {
         var found = RecordSearch.of(table, owners, table.dynamic(), message, false);
-        return Stream.concat(found.fixed().stream(), found.elements().stream()).toList();
+        return Stream.concat(found.fixed().stream(), found.elements().stream());
       } catch (CodecException | RuntimeException | StackOverflowError e) {
-        return List.of(); // a message within a node need not be encodable
+        return Stream.empty(); // a message within a node need not be encodable
       }
     }
   }
@@ -148,7 +148,7 @@ public final class WiderState implements PartlyKnown {
    * @param isCopy whether {@code state} is a stored form
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
-  public WiderState next(Snapshot nowKnown, Object state, boolean isCopy, @Nullable Object message)
+  public WiderState next(Snapshot nowKnown, Object state, boolean isCopy, List<Object> messages)
       throws CodecException {
     if (nowKnown == known) {
       return this;
@@ -156,7 +156,7 @@ public final class WiderState implements PartlyKnown {
     RecordSearch.Result after = source.recordsOf(state, isCopy);
     RecordHeirs.Result moved =
         RecordHeirs.of(
-            requireNonNullElse(records, after), unknown, after, source.recordsIn(message));
+            requireNonNullElse(records, after), unknown, after, messages.stream().flatMap(source::recordsIn).toList());
     if (!source.allowsMoves()) {
       moved.fields().addOwnersBeyond(unknown, moved.doubts());
     }

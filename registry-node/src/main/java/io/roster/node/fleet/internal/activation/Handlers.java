@@ -315,7 +315,7 @@ public final class Handlers<S> {
 
   /** A message that may be refused needs a state to return to. */
   private void skipRollback(Origin origin) {
-    if (!maySendEarly()) {
+    if (!maySendEarly() || server.hasUnknownComponents()) {
       row.encodeState();
       return;
     }

@@ -22,6 +22,8 @@ import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -48,8 +50,8 @@ public final class UserServer<S, M, A> {
   /** The same state, which also knows the instance that each unknown component belongs to. */
   private @Nullable StateSnapshot basis;
 
-  /** The message whose result is not yet accepted; null unless there are unknown components. */
-  private @Nullable Object received;
+  /** The message and continuations that are not yet accepted, if there are unknown components. */
+  private List<Object> received = List.of();
 
   UserServer(MessageCodec codec, WorkerType<S, M, A> type, CallerPort callers) {
     this.codec = codec;
@@ -69,6 +71,10 @@ public final class UserServer<S, M, A> {
   /** Whether only the mail of the worker is left. */
   boolean isDeleted() {
     return type.isMovable() && snapshot == null;
+  }
+
+  boolean hasUnknownComponents() {
+    return basis != null && basis.encoded instanceof PartlyKnown;
   }
 
   public Optional<S> state() {
@@ -126,10 +132,9 @@ public final class UserServer<S, M, A> {
   Next<S> handle(Object item, Consumer<SendResult> onWrongType) throws Exception {
     GenServer<S, M> started = requireNonNull(server);
     S current = requireNonNull(state);
-    if (basis != null
-        && basis.encoded instanceof PartlyKnown
-        && item instanceof Signal.Message it) {
-      received = it.body();
+    if (hasUnknownComponents() && item instanceof Signal.Message it) {
+      received = received.isEmpty() ? new ArrayList<>() : received;
+      received.add(it.body());
     }
     Next<S> next;
     if (!(item instanceof Signal.Message message)) {
@@ -183,7 +188,7 @@ public final class UserServer<S, M, A> {
           throw new ChangeGate.Refused(refusal.get());
         }
         basis = after;
-        received = null;
+        received = List.of();
       } catch (CodecException e) {
         String advice = e.kind() == CodecException.Kind.LIMIT ? " (withStateBytesMax)" : "";
         throw new IllegalStateException(
@@ -228,7 +233,7 @@ public final class UserServer<S, M, A> {
       try {
         S loaded = codec.decodeState(type, good, callers::onRestored);
         basis = codec.basisOf(type, good, loaded);
-        received = null;
+        received = List.of();
         state = loaded;
       } catch (CodecException e) {
         throw new IllegalStateException("its state cannot be loaded: " + e.getMessage(), e);

@@ -26,6 +26,7 @@ import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -188,7 +189,7 @@ public final class MessageCodec {
   public <S> StateSnapshot snapshot(
       WorkerType<S, ?, ?> type, S state, @Nullable StateSnapshot previous, int bytesMax)
       throws CodecException {
-    return snapshot(type, state, previous, bytesMax, null);
+    return snapshot(type, state, previous, bytesMax, List.of());
   }
 
   /**
@@ -196,7 +197,7 @@ public final class MessageCodec {
    *
    * @param previous the last snapshot of this worker or the result of {@link #basisOf}, whose
    *     unknown components are kept
-   * @param message what has caused the change
+   * @param messages what has caused the change
    * @throws CodecException if the state cannot be loaded or is larger than {@code bytesMax}
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
@@ -205,15 +206,14 @@ public final class MessageCodec {
       S state,
       @Nullable StateSnapshot previous,
       int bytesMax,
-      @Nullable Object message)
+      List<Object> messages)
       throws CodecException {
     var form = type.form();
     Object stored = storedFormOf(type, state);
     Snapshot before = previous == null ? null : previous.encoded;
     var onLoad = form.from() == Function.identity() ? null : form.from();
     Snapshot basis =
-        message != null && before instanceof PartlyKnown it
-            ? new PartlyKnown.Receiving(it, message)
+        before instanceof PartlyKnown it ? new PartlyKnown.Receiving(it, messages)
             : before;
     Snapshot now = local.snapshot(form.type(), stored, basis, bytesMax, onLoad);
     if (previous != null && now == before) {
