@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException.Kind;
@@ -76,7 +77,8 @@ final class LocalValues implements LocalCodec<CodecException> {
       @Nullable Function<Object, ?> onLoad)
       throws CodecException {
     Snapshot last = previous instanceof PartlyKnown.Receiving it ? it.state() : previous;
-    List<Object> received = previous instanceof PartlyKnown.Receiving it ? it.messages() : List.of();
+    List<Object> received =
+        previous instanceof PartlyKnown.Receiving it ? it.messages() : List.of();
     Snapshot known = snapshotOfKnown(type, state, last, bytesMax, onLoad);
     if (!(last instanceof WiderState wider)) {
       return known;
@@ -238,8 +240,13 @@ final class LocalValues implements LocalCodec<CodecException> {
   }
 
   @Override
-  public void checkPacked(Packed message) throws CodecException {
-    messages.check(message.type(), table.entryOf(message.type()).body(), message.layouts());
+  public Object loadMessage(Packed message, Function<Alias, ReplyTo<?>> replies)
+      throws CodecException {
+    MessageBody body = table.entryOf(message.type()).body();
+    messages.check(message.type(), body, message.layouts());
+    ByteString value = UnsafeByteOperations.unsafeWrap(message.value());
+    return TypeCodec.read(
+        message.type(), body, new WireReader(value, replies::apply, Source.PACKED));
   }
 
   @Override
@@ -250,7 +257,7 @@ final class LocalValues implements LocalCodec<CodecException> {
   @Override
   public Object loadReply(Packed reply, Type declared, Function<Alias, ReplyTo<?>> replies)
       throws CodecException {
-    var in = new WireReader(ByteString.copyFrom(reply.value()), replies::apply, Source.MESSAGE);
+    var in = new WireReader(ByteString.copyFrom(reply.value()), replies::apply, Source.PACKED);
     MessageBody body = table.declared(declared).entryOf(reply.type(), in).body();
     messages.checkParts(reply, "", body);
     in.setAliasCheck((alias, part) -> messages.checkParts(reply, alias, part));

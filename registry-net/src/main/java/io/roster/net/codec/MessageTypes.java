@@ -140,7 +140,8 @@ public final class MessageTypes {
   public Object decodeFromClient(Encoded message, ProcessSystem system) throws CodecException {
     // Alias ids start at one, so a reply to zero is dropped.
     Alias replyTo = message.replyTo().orElseGet(() -> new Alias(system.node(), 0));
-    return decode(message.type(), message.value(), alias -> ReplyTo.of(system, replyTo), Origin.CLIENT);
+    return decode(
+        message.type(), message.value(), alias -> ReplyTo.of(system, replyTo), Origin.CLIENT);
   }
 
   /**

@@ -1,12 +1,15 @@
 package io.roster.net.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.net.codec.WiderMessages.Origin;
 import io.roster.net.codec.internal.WireReader;
 import io.roster.net.wire.IdentityWire;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Old code reads a message of newer code. */
@@ -45,6 +48,34 @@ class WiderMessagesTest {
     message.tags().add("b");
 
     assertThat(old.encodeToSend(message, false).encoded()).isEqualTo(old.encode(message));
+  }
+
+  record OldStock(Map<Old, Long> counts, Set<Old> kinds) {}
+
+  record NewStock(Map<New, Long> counts, Set<New> kinds) {}
+
+  @Test
+  void keys_that_differ_only_in_an_unknown_component_are_refused_unless_they_are_stored()
+      throws CodecException {
+    var reader = MessageTypes.builder().register("s", OldStock.class).build();
+    var writer = MessageTypes.builder().register("s", NewStock.class).build();
+    var red = new New(List.of(), "red");
+    var blue = new New(List.of(), "blue");
+    var keys = new NewStock(Map.of(red, 1L, blue, 1L), Set.of());
+    var elements = new NewStock(Map.of(red, 1L), Set.of(red, blue));
+    var distinct = new NewStock(Map.of(red, 1L), Set.of(blue));
+    var none = IdentityWire.NO_REPLIES;
+    var plain = new Old(List.of());
+
+    assertThatThrownBy(() -> reader.decode("s", writer.encode(keys).value(), none))
+        .hasMessageContainingAll("OldStock.counts", "expected 2 different keys, got 1");
+    assertThatThrownBy(() -> reader.decode("s", writer.encode(elements).value(), none))
+        .hasMessageContainingAll("OldStock.kinds", "a component that this code does not know");
+    assertThat(reader.decode("s", writer.encode(distinct).value(), none))
+        .isEqualTo(new OldStock(Map.of(plain, 1L), Set.of(plain)));
+    var stored = LayoutChangesTest.local(writer).pack(keys);
+    assertThat(LayoutChangesTest.local(reader).loadMessage(stored, none::replyTo))
+        .isEqualTo(new OldStock(Map.of(plain, 1L), Set.of()));
   }
 
   @Test

@@ -177,7 +177,7 @@ class AppendedComponentsTest {
   @CsvSource({"DEFAULT, true", "DEFAULT, false", "VOTERS, false"})
   void values_follow_their_records_also_after_a_message_has_failed(Mode mode, boolean rollsBack) {
     var plain = WorkerType.perId("pair", OldPairs.class, _ -> new OldPairs());
-    var delayed = plain.withDurability(new Durability.Interval(Duration.ofHours(1)));
+    var delayed = plain.withDurability(new Durability.Interval(Duration.ofSeconds(1)));
     var old = rollsBack ? plain : delayed.withoutRollback();
     var now = WorkerType.perId("pair", NewPairs.class, _ -> new NewPairs());
     var type = new AtomicReference<WorkerType<?, Change, String>>(now);
@@ -196,6 +196,7 @@ class AppendedComponentsTest {
       assertThat(failureOf(call.apply("replace"))).asString().contains("could lose it");
       assertThat(failureOf(call.apply("replace, and go on"))).asString().contains("could lose it");
 
+      cluster.advance(Duration.ofSeconds(2));
       type.set(now);
       cluster.restartAll();
       assertThat(call.apply("read").orElseThrow())

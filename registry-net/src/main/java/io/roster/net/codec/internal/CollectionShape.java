@@ -218,6 +218,21 @@ public final class CollectionShape implements Shape {
   @Override
   public Object finish(WireReader in, @Nullable Object before) throws CodecException {
     Partial partial = Partial.of(before);
+    Object result = restore(in, partial);
+    if (in.refusesMergedKeys()) {
+      int sent = partial.items.size() / (entry == null ? 1 : 2);
+      int kept = result instanceof Map<?, ?> map ? map.size() : ((Collection<?>) result).size();
+      if (kept < sent) {
+        throw new CodecException(
+            CodecException.Kind.MALFORMED,
+            "expected %d different %s, got %d: some differ only in a component that this code does not know"
+                .formatted(sent, entry == null ? "elements" : "keys", kept));
+      }
+    }
+    return result;
+  }
+
+  private Object restore(WireReader in, Partial partial) throws CodecException {
     CollectionTraits marked = partial.traits;
     // The mark does not fit if the component had another type when it was written.
     if (marked != null && marked.kind().isMap == (entry != null)) {

@@ -37,6 +37,8 @@ public final class WireReader {
   public enum Source {
     /** Untrusted input. */
     MESSAGE,
+    /** The same, but it may be from a store, so it must open as it did in release 7. */
+    PACKED,
     /** A message that a node has accepted and stored. */
     STORED_MESSAGE,
     STATE
@@ -73,7 +75,12 @@ public final class WireReader {
   }
 
   public boolean isLimited() {
-    return source == Source.MESSAGE;
+    return source == Source.MESSAGE || source == Source.PACKED;
+  }
+
+  /** Whether keys that have become equal may differ in a component that was skipped. */
+  boolean refusesMergedKeys() {
+    return hasSkipped && source == Source.MESSAGE;
   }
 
   boolean isState() {

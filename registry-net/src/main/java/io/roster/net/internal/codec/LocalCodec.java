@@ -84,10 +84,10 @@ public interface LocalCodec<E extends Exception> {
   /** The same for {@link #loadValue}. The result has no alias. */
   Packed pack(Type type, Object value) throws E;
 
-  /** Like {@link #checkLayout}, for a stored message. */
-  void checkPacked(Packed message) throws E;
+  /** Checks and decodes a stored message. It does not change the array. */
+  Object loadMessage(Packed message, Function<Alias, ReplyTo<?>> replies) throws E;
 
-  /** The same for the layouts from {@link #pack(Type, Object)}. */
+  /** Like {@link #checkLayout}, for the layouts from {@link #pack(Type, Object)}. */
   void checkPacked(Type type, byte[] layouts) throws E;
 
   /**

@@ -166,7 +166,8 @@ public final class BuildComparison {
     var stored = new TreeMap<Integer, Type>();
     before.traits().migrations().forEach((version, it) -> stored.put(version, it.form()));
     if (to == from) {
-      types.compare(subject, TypeUse.STATE, before.form().type(), now.form().type());
+      types.compareStates(
+          subject, before.form().type(), before.messages(), now.form().type(), now.messages());
     } else {
       stored.put(from, before.form().type());
       add(

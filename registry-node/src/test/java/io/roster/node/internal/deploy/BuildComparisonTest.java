@@ -1,5 +1,6 @@
 package io.roster.node.internal.deploy;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static io.roster.net.codec.internal.layout.TypeChange.Verdict.BREAKS_CALLS;
 import static io.roster.net.codec.internal.layout.TypeChange.Verdict.BREAKS_STORED_DATA;
 import static io.roster.net.codec.internal.layout.TypeChange.Verdict.NO_ROLLBACK;
@@ -65,6 +66,8 @@ final class BuildComparisonTest {
   record Items(List<Item> item) {}
 
   record DistinctItems(Set<Item> item) {}
+
+  record DistinctNotedItems(Set<Noted> item) {}
 
   record NotedItems(List<Noted> item) {}
 
@@ -161,6 +164,7 @@ final class BuildComparisonTest {
         arguments(Noted.class, Gapped.class, SAFE, SAFE, SAFE),
         arguments(Few.class, Annotated.class, SAFE, SAFE, SAFE),
         arguments(Items.class, NotedItems.class, twoSteps, SAFE, SAFE),
+        arguments(DistinctItems.class, DistinctNotedItems.class, twoSteps, twoSteps, SAFE),
         arguments(Chain.class, NotedChain.class, twoSteps, SAFE, SAFE),
         arguments(Two.class, Three.class, twoSteps, twoSteps, twoSteps),
         arguments(Few.class, More.class, twoSteps, twoSteps, twoSteps),
@@ -202,6 +206,52 @@ final class BuildComparisonTest {
     assertThat(compare(storing(Shelves.class), storing(NotedShelves.class)).changes())
         .extracting(TypeChange::verdict, TypeChange::subject, TypeChange::where)
         .contains(tuple(SAFE_ONLY_IN_TWO_STEPS, "state of cart", "Noted.note"));
+  }
+
+  /** Stands for the messages of both builds. It only asks for a {@code Renamed}. */
+  record Put(One one, ReplyTo<Renamed> to) {}
+
+  record Taker() implements Worker<Long, Put> {
+    @Override
+    public Long initialState() {
+      return 0L;
+    }
+
+    @Override
+    public Next<Long> handle(Put message, Long state) {
+      return Next.proceed(state);
+    }
+  }
+
+  private static <F> RosterModule taking(Class<F> state) {
+    return WorkerType.perId("cart", Taker.class, _ -> new Taker())
+        .withStoredForm(state, state::cast, _ -> 0L);
+  }
+
+  @Test
+  void the_last_component_of_a_record_in_a_state_and_in_its_messages_needs_care() {
+    assertThat(compare(taking(Item.class), taking(Noted.class)).changes().getFirst())
+        .returns(SAFE_ONLY_IN_TWO_STEPS, TypeChange::verdict)
+        .returns("Noted.note", TypeChange::where)
+        .matches(it -> it.change().contains("also in a message"));
+    assertThat(compare(taking(Item.class), taking(Longer.class)).verdict()).isEqualTo(NO_ROLLBACK);
+    assertThat(compare(taking(Noted.class), taking(Item.class)).verdict())
+        .isEqualTo(BREAKS_STORED_DATA);
+    assertThat(compare(taking(Renamed.class), taking(Noted.class)).verdict()).isEqualTo(SAFE);
+  }
+
+  record Checked(String name, int count, String note) {
+    Checked {
+      checkArgument(!note.isEmpty());
+    }
+  }
+
+  @Test
+  void a_component_that_a_constructor_may_refuse_gets_a_caution() {
+    assertThat(compare(storing(Item.class), storing(Checked.class)).changes())
+        .anyMatch(it -> it.where().equals("Checked.note") && it.remedy().contains("constructor"));
+    assertThat(compare(storing(Item.class), storing(Noted.class)).changes())
+        .allMatch(it -> it.remedy().isEmpty());
   }
 
   @Test

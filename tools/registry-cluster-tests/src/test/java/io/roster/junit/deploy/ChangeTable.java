@@ -14,6 +14,8 @@ import static io.roster.net.codec.internal.layout.TypeChange.Verdict.SAFE_ONLY_I
 
 import io.roster.junit.deploy.Change.Version;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The cases for the table "Change messages and states" in {@code upgrading.md}. */
 final class ChangeTable {
@@ -34,7 +36,7 @@ final class ChangeTable {
           "record Value(long n, String name, String city, int zip) {}",
           "n, \"ada\", \"Oslo\", 150");
 
-  static final List<Change> ALL =
+  static final List<Change> MAIN =
       List.of(
           renamed(),
           appended(),
@@ -49,6 +51,11 @@ final class ChangeTable {
           reordered(),
           retyped(),
           realiased());
+
+  /** With more worker types in one cluster, some have no worker on the canary in time. */
+  static final List<Change> APART = List.of(appendedToReceived(), appendedToKeys());
+
+  static final List<Change> ALL = Stream.concat(MAIN.stream(), APART.stream()).toList();
 
   private ChangeTable() {}
 
@@ -102,6 +109,40 @@ final class ChangeTable {
         Version.of(
                 "record Item(int size, String color) {} record Value(long n, List<Item> items) {}",
                 "n, List.of(new Item(7, %s))".formatted(color))
+            .reads("Value[n=1, items=[Item[size=7, color=]]]"));
+  }
+
+  /** The first of the two steps, for a keeper that stores the value of its message. */
+  private static Change appendedToReceived() {
+    UnaryOperator<Version> receiving =
+        it ->
+            it.replacing("record Store(long n,", "record Store(Value value,")
+                .replacing("sample(store.n())", "store.value()")
+                .replacing("new Store(n,", "new Store(sample(n),");
+    return new Change(
+        "append such a component to a record that is both",
+        "received",
+        SAFE_ONLY_IN_TWO_STEPS,
+        receiving.apply(PLAIN),
+        receiving.apply(
+            Version.of("record Value(long n, String name, String note) {}", "n, \"ada\", \"\"")
+                .reads("Value[n=1, name=ada, note=]")));
+  }
+
+  private static Change appendedToKeys() {
+    return new Change(
+        "append such a component to the keys",
+        "keys",
+        SAFE_ONLY_IN_TWO_STEPS,
+        Version.of(
+                "record Item(int size) {} record Value(long n, Set<Item> items) {}",
+                "n, Set.of(new Item(7))")
+            .reads("Value[n=1, items=[Item[size=7]]]")
+            .refuses("differ only in a component", MESSAGE, REPLY, PUBLICATION)
+            .refuses("no component number 2", STATE),
+        Version.of(
+                "record Item(int size, String color) {} record Value(long n, Set<Item> items) {}",
+                "n, new LinkedHashSet<>(List.of(new Item(7, \"red\"), new Item(7, \"blue\")))")
             .reads("Value[n=1, items=[Item[size=7, color=]]]"));
   }
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Each row of the manual's table of changes holds in a deploy and in a rollback, with two builds
- * that are compiled and loaded separately. All rows share one cluster.
+ * that are compiled and loaded separately. Most rows share one cluster.
  */
 class ChangeTableIT {
 
@@ -106,27 +106,36 @@ class ChangeTableIT {
   @TestFactory
   @Tag("slow")
   Stream<DynamicTest> the_table_holds_in_memory() {
-    return deploy(ChangeTable.ALL, Mode.DEFAULT, it -> it);
+    return deploy(ChangeTable.MAIN, Mode.DEFAULT, it -> it);
   }
 
   @TestFactory
   @Tag("slow")
   Stream<DynamicTest> the_table_holds_in_memory_with_voters() {
-    return deploy(ChangeTable.ALL, Mode.VOTERS, it -> it);
+    return deploy(ChangeTable.MAIN, Mode.VOTERS, it -> it);
   }
 
   @TestFactory
   @Tag("slow")
   @Requires(Requirement.POSTGRES)
   Stream<DynamicTest> the_table_holds_on_postgresql() {
-    return deployOnPostgres(ChangeTable.ALL, Mode.DEFAULT);
+    return deployOnPostgres(ChangeTable.MAIN, Mode.DEFAULT);
   }
 
   @TestFactory
   @Tag("slow")
   @Requires(Requirement.POSTGRES)
   Stream<DynamicTest> the_table_holds_on_postgresql_with_voters() {
-    return deployOnPostgres(ChangeTable.ALL, Mode.VOTERS);
+    return deployOnPostgres(ChangeTable.MAIN, Mode.VOTERS);
+  }
+
+  @TestFactory
+  @Tag("slow")
+  @Requires(Requirement.POSTGRES)
+  Stream<DynamicTest> the_other_rows_hold_in_memory_and_on_postgresql_with_voters() {
+    return Stream.concat(
+        deploy(ChangeTable.APART, Mode.DEFAULT, it -> it),
+        deployOnPostgres(ChangeTable.APART, Mode.VOTERS));
   }
 
   private static Stream<DynamicTest> deployOnPostgres(List<Change> changes, Mode mode) {

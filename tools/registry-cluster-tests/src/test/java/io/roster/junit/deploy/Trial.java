@@ -106,7 +106,7 @@ final class Trial {
     return run(
         (from, to, message) -> {
           Packed packed = from.local().pack(message);
-          to.local().checkPacked(packed);
+          var _ = to.local().loadMessage(packed, Trial::noReplies);
           Encoded sent = from.types().encode(message);
           return requireKept(
               message, to.types().decode(sent.type(), sent.value(), Trial::noReplies));

@@ -14,11 +14,13 @@ import io.roster.net.codec.internal.layout.StateLayout.Kind;
 import io.roster.net.codec.internal.layout.StateLayout.Member;
 import io.roster.net.codec.internal.layout.StateLayout.Reference;
 import io.roster.net.codec.internal.layout.TypeUse.Harm;
+import io.roster.net.codec.internal.type.RecordCodec;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The changes between two versions of one type. {@link LayoutComparison} pairs their parts, and
@@ -37,13 +39,16 @@ final class LayoutChanges {
   private record Finding(Harm harm, String where, String change, String remedy) {}
 
   private final TypeUse use;
+  private final Set<Class<?>> received;
   private final LayoutPlaces old;
   private final LayoutPlaces current;
   private final List<Finding> findings = new ArrayList<>();
   private final List<Component> components = new ArrayList<>();
 
-  LayoutChanges(TypeUse use, MessageBody before, MessageBody now) {
+  /** {@code received} are the records that a state's worker gets in its messages. */
+  LayoutChanges(TypeUse use, MessageBody before, MessageBody now, Set<Class<?>> received) {
     this.use = use;
+    this.received = received;
     old = new LayoutPlaces(before);
     current = new LayoutPlaces(now);
     if (!old.layout().root().equals(current.layout().root())) {
@@ -185,7 +190,11 @@ final class LayoutChanges {
       Shape shape = current.shape(to, member);
       Member was = olds.remove(member.number());
       if (was == null) {
-        added(where, shape, fateOf(member, old, from));
+        added(
+            where,
+            shape,
+            fateOf(member, old, from),
+            current.isRecord(to, RecordCodec::hasOwnConstructor));
         continue;
       }
       Shape earlier = old.shape(from, was);
@@ -213,23 +222,29 @@ final class LayoutChanges {
     IGNORED,
     KEPT,
     DROPPED,
-    /** Keys that differ only in the value become one key. */
+    /** Keys that differ only in the value become one key, or their message is refused. */
     MERGED,
+    /** Kept, but a message fails if its record replaces one with a value. */
+    PINNED,
     REFUSED
   }
 
   private Fate fateOf(Member member, LayoutPlaces reader, Reference lacking) {
     if (use != TypeUse.STATE) {
-      return reader.isKey(lacking) ? Fate.MERGED : Fate.IGNORED;
+      boolean isKey = reader.isKey(lacking) || (use.isSent() && reader.isInSet(lacking));
+      return isKey ? Fate.MERGED : Fate.IGNORED;
     }
     Member last = Iterables.getLast(reader.definition(lacking).members(), null);
     if (last != null && member.number() < last.number()) {
       return reader.isKey(lacking) ? Fate.MERGED : Fate.DROPPED;
     }
-    return reader.isElement(lacking) ? Fate.REFUSED : Fate.KEPT;
+    if (reader.isElement(lacking)) {
+      return Fate.REFUSED;
+    }
+    return reader.isRecord(lacking, it -> received.contains(it.type())) ? Fate.PINNED : Fate.KEPT;
   }
 
-  private void added(String where, Shape shape, Fate fate) {
+  private void added(String where, Shape shape, Fate fate, boolean mayBeChecked) {
     String type = ShapeChange.label(shape);
     if (!ShapeChange.hasDefault(shape)) {
       add(
@@ -247,21 +262,31 @@ final class LayoutChanges {
       add(
           Harm.OLD_FAILS_ON_NEW_VALUES,
           where,
-          "added to the key of a map, so the old build loses entries that differ only in it",
+          "added to a key or to the element of a set, so the old build cannot tell apart those that differ only in it",
           "first deploy it and leave it empty, and then deploy code that fills it");
-    } else if (fate != Fate.REFUSED) {
-      add(Harm.NONE, where, "added as " + type, "");
+    } else if (fate != Fate.REFUSED && fate != Fate.PINNED) {
+      String remedy =
+          "make sure that the constructor accepts zero or empty, which older values have";
+      add(Harm.NONE, where, "added as " + type, mayBeChecked ? remedy : "");
     } else if (ShapeChange.canBeUnwritten(shape)) {
       add(
           Harm.OLD_FAILS_ON_NEW_VALUES,
           where,
-          "added to an element, so the old build refuses a worker that has a value in it",
+          fate == Fate.PINNED
+              ? "added to a record that is also in a message, so the old build stores that without the value, and fails a message that replaces one with a value"
+              : "added to an element, so the old build refuses a worker that has a value in it",
           "first deploy it and leave it empty, and then deploy code that fills it");
     } else {
       add(
           Harm.OLD_FAILS,
           where,
-          "added to an element as " + type + ", which the old build refuses even if it is empty",
+          fate == Fate.PINNED
+              ? "added as "
+                  + type
+                  + " to a record that is also in a message, so the old build fails a message that replaces it, even if it is empty"
+              : "added to an element as "
+                  + type
+                  + ", which the old build refuses even if it is empty",
           "wrap it in an Optional, and fill that in a second deploy");
     }
   }
@@ -274,11 +299,17 @@ final class LayoutChanges {
           where,
           "removed from an element, so the new build refuses a worker that has a value in it",
           migration);
+    } else if (fate == Fate.PINNED) {
+      add(
+          Harm.NEW_FAILS,
+          where,
+          "removed from a record that is also in a message, so the new build fails a message that replaces one with a value",
+          migration);
     } else if (fate == Fate.MERGED) {
       add(
           Harm.NEW_FAILS,
           where,
-          "removed from the key of a map, so the new build loses entries that differ only in it",
+          "removed from a key or from the element of a set, so the new build cannot tell apart those that differ only in it",
           orElse("keep it"));
     } else if (!ShapeChange.hasDefault(shape)) {
       add(Harm.OLD_FAILS, where, "removed, but the old build requires it", orElse("keep it"));

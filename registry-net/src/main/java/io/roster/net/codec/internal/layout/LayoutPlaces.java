@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.graph.Traverser;
+import io.roster.net.codec.internal.CollectionShape;
 import io.roster.net.codec.internal.MessageBody;
 import io.roster.net.codec.internal.Shape;
 import io.roster.net.codec.internal.Slots;
@@ -20,6 +21,7 @@ import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -29,6 +31,7 @@ final class LayoutPlaces {
   private final LayoutBuilder.Traced traced;
   private final Supplier<Set<Reference>> elements = Suppliers.memoize(this::findElements);
   private final Supplier<Set<Reference>> keys = Suppliers.memoize(this::findKeys);
+  private final Supplier<Set<Reference>> inSets = Suppliers.memoize(this::findInSets);
 
   LayoutPlaces(MessageBody body) {
     traced = LayoutBuilder.trace(body);
@@ -98,6 +101,35 @@ final class LayoutPlaces {
         traced.sources().entrySet().stream()
             .filter(it -> it.getValue() instanceof Slots)
             .map(entry -> definition(entry.getKey()).members().get(0)));
+  }
+
+  /** Whether a value of this type can be the element of a set, or a part of one. */
+  boolean isInSet(Reference type) {
+    return inSets.get().contains(type);
+  }
+
+  private Set<Reference> findInSets() {
+    return within(
+        traced.sources().keySet().stream()
+            .filter(owner -> definition(owner).kind().hasFields())
+            .flatMap(
+                owner ->
+                    definition(owner).members().stream()
+                        .filter(
+                            it ->
+                                shape(owner, it) instanceof CollectionShape list
+                                    && Set.class.isAssignableFrom(list.declared()))));
+  }
+
+  boolean isRecord(Reference type, Predicate<RecordCodec> test) {
+    return traced.sources().get(type) instanceof RecordCodec it && test.test(it);
+  }
+
+  /** The records that a value can have, at any depth. */
+  Stream<Class<?>> records() {
+    return traced.sources().values().stream()
+        .filter(RecordCodec.class::isInstance)
+        .map(it -> ((RecordCodec) it).type());
   }
 
   /** The types of these members, and their parts at any depth. */

@@ -3,16 +3,12 @@ package io.roster.net.codec.internal.layout;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.roster.net.codec.internal.collection.Inspection;
+import io.roster.net.codec.internal.layout.RecordSearch.Place;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Currency;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
-import java.util.OptionalDouble;
-import io.roster.net.codec.internal.layout.RecordSearch.Place;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -20,6 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -203,8 +203,8 @@ final class RecordHeirs {
   }
 
   /**
-   * How many components a new record may have taken from a former one. Numbers and empty values
-   * are often the same by chance, so they count only where the identity of the records is lost.
+   * How many components a new record may have taken from a former one. Numbers and empty values are
+   * often the same by chance, so they count only where the identity of the records is lost.
    */
   private static int likeness(Place now, Place was) {
     int count = 0;

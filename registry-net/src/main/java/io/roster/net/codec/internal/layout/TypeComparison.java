@@ -1,5 +1,7 @@
 package io.roster.net.codec.internal.layout;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.google.common.reflect.TypeToken;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.MessageTypes;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Collects the changes between the types of two builds, and between the replies that those declare.
@@ -50,7 +53,18 @@ public final class TypeComparison {
 
   /** For a type that its reader knows. Throws if it cannot be encoded. */
   public void compare(String subject, TypeUse use, Type before, Type now) {
-    compare(subject, use, old.newBody(before), current.newBody(now));
+    compare(subject, use, old.newBody(before), current.newBody(now), Set.of());
+  }
+
+  /** For two versions of a worker type's state, each with the class of its messages. */
+  public void compareStates(
+      String subject, Type before, Class<?> oldMessages, Type now, Class<?> messages) {
+    Set<Class<?>> received =
+        Stream.of(old.find(oldMessages), current.find(messages))
+            .filter(Objects::nonNull)
+            .flatMap(it -> new LayoutPlaces(it.body()).records())
+            .collect(toSet());
+    compare(subject, TypeUse.STATE, old.newBody(before), current.newBody(now), received);
   }
 
   /** For two classes that are registered under the same alias. */
@@ -59,11 +73,13 @@ public final class TypeComparison {
         subject,
         TypeUse.MESSAGE,
         Objects.requireNonNull(old.find(before)).body(),
-        Objects.requireNonNull(current.find(now)).body());
+        Objects.requireNonNull(current.find(now)).body(),
+        Set.of());
   }
 
-  private void compare(String subject, TypeUse use, MessageBody before, MessageBody now) {
-    var found = new LayoutChanges(use, before, now);
+  private void compare(
+      String subject, TypeUse use, MessageBody before, MessageBody now, Set<Class<?>> received) {
+    var found = new LayoutChanges(use, before, now, received);
     changes.addAll(found.changesOf(subject));
     StateLayout layout = LayoutBuilder.layoutOf(now);
     if (has(layout, BuiltInType.PROTOBUF_MESSAGE)) {

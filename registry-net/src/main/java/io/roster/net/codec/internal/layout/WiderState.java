@@ -156,7 +156,10 @@ public final class WiderState implements PartlyKnown {
     RecordSearch.Result after = source.recordsOf(state, isCopy);
     RecordHeirs.Result moved =
         RecordHeirs.of(
-            requireNonNullElse(records, after), unknown, after, messages.stream().flatMap(source::recordsIn).toList());
+            requireNonNullElse(records, after),
+            unknown,
+            after,
+            messages.stream().flatMap(source::recordsIn).toList());
     if (!source.allowsMoves()) {
       moved.fields().addOwnersBeyond(unknown, moved.doubts());
     }

@@ -46,6 +46,11 @@ public final class RecordCodec implements MessageBody {
     return type;
   }
 
+  /** Whether its constructor may refuse or change a value. */
+  public boolean hasOwnConstructor() {
+    return Classes.hasOwnConstructor(type);
+  }
+
   public Slots slots() {
     return slots;
   }
@@ -65,7 +70,7 @@ public final class RecordCodec implements MessageBody {
       }
       component.slot().write(out, part);
     }
-    if (state != null && state.mutables() != mutables && Classes.hasOwnConstructor(type)) {
+    if (state != null && state.mutables() != mutables && hasOwnConstructor()) {
       state.requireLoadCheck(); // the constructor has not seen the parts as they are now
     }
   }

@@ -134,8 +134,7 @@ public final class MessageCodec {
       local.checkPacked(result, message.layouts());
       return local.loadValue(result, ByteString.copyFrom(message.value()), replies::replyTo);
     }
-    local.checkPacked(message);
-    return types.decode(message.type(), UnsafeByteOperations.unsafeWrap(message.value()), replies);
+    return local.loadMessage(message, replies::replyTo);
   }
 
   /** Like {@link #unpack}, for the stored reply to a call that is repeated. */
@@ -213,8 +212,7 @@ public final class MessageCodec {
     Snapshot before = previous == null ? null : previous.encoded;
     var onLoad = form.from() == Function.identity() ? null : form.from();
     Snapshot basis =
-        before instanceof PartlyKnown it ? new PartlyKnown.Receiving(it, messages)
-            : before;
+        before instanceof PartlyKnown it ? new PartlyKnown.Receiving(it, messages) : before;
     Snapshot now = local.snapshot(form.type(), stored, basis, bytesMax, onLoad);
     if (previous != null && now == before) {
       return previous;
