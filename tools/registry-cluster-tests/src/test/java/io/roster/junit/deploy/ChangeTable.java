@@ -52,7 +52,7 @@ final class ChangeTable {
           retyped(),
           realiased());
 
-  /** With more worker types in one cluster, some have no worker on the canary in time. */
+  /** These run in a cluster of their own, because each worker type slows a deploy down. */
   static final List<Change> APART = List.of(appendedToReceived(), appendedToKeys());
 
   static final List<Change> ALL = Stream.concat(MAIN.stream(), APART.stream()).toList();
