@@ -63,21 +63,26 @@ final class WiderMessages {
   /** The bytes that {@code message} has arrived in, or else {@code known}, which encodes it. */
   Encoded.Outbound outbound(Object message, Encoded known, boolean isReply) {
     Original it = isUsed ? originals.getIfPresent(message) : null;
-    return it == null || isReply != (it.origin() == Origin.REPLY) || hasChanged(it, known)
+    return it == null || isReply != (it.origin() == Origin.REPLY) || !fits(it, message, known)
         ? new Encoded.Outbound(known, false)
         : new Encoded.Outbound(
             new Encoded(it.type(), it.value(), known.replyTo()), it.origin() == Origin.CLIENT);
   }
 
-  /** A handler may have changed a collection of the message in place. */
-  private static boolean hasChanged(Original it, Encoded known) {
+  /**
+   * A handler may have changed a collection of the message in place. And a user's codec may return
+   * one instance for many messages.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean fits(Original it, Object message, Encoded known) {
     var in = new WireReader(it.value(), it.replies(), Source.STORED_MESSAGE);
     var out = new WireWriter();
     try {
-      it.body().writeWhole(out, TypeCodec.read(it.type(), it.body(), in));
-      return !out.toByteString().equals(known.value());
+      Object again = TypeCodec.read(it.type(), it.body(), in);
+      it.body().writeWhole(out, again);
+      return again != message && out.toByteString().equals(known.value());
     } catch (CodecException e) {
-      return true;
+      return false;
     }
   }
 }

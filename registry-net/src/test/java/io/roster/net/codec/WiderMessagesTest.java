@@ -50,6 +50,26 @@ class WiderMessagesTest {
     assertThat(old.encodeToSend(message, false).encoded()).isEqualTo(old.encode(message));
   }
 
+  @Test
+  void an_instance_that_a_codec_shares_takes_no_value_from_one_message_to_another()
+      throws CodecException {
+    var shared = new StringBuilder();
+    var types =
+        MessageTypes.builder()
+            .codec("m", StringBuilder.class, Old.class, _ -> new Old(List.of("a")), _ -> shared)
+            .build();
+    var newer =
+        MessageTypes.builder()
+            .codec(
+                "m", StringBuilder.class, New.class, _ -> new New(List.of("a"), "x"), _ -> shared)
+            .build();
+
+    assertThat(types.decode("m", newer.encode(shared).value(), IdentityWire.NO_REPLIES))
+        .isSameAs(shared);
+
+    assertThat(types.encodeToSend(shared, false).encoded()).isEqualTo(types.encode(shared));
+  }
+
   record OldStock(Map<Old, Long> counts, Set<Old> kinds) {}
 
   record NewStock(Map<New, Long> counts, Set<New> kinds) {}
