@@ -1,6 +1,7 @@
 package io.roster.junit.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.roster.core.server.CallResult;
 import io.roster.junit.Mode;
@@ -14,6 +15,7 @@ import io.roster.worker.Workers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -135,14 +137,28 @@ final class Deploys {
     }
   }
 
+  /** A node that has just joined may not have its shards of each type yet. */
   private String findWorker(Application application, int wanted, String prefix) {
     String id =
+        await()
+            .pollInSameThread()
+            .pollDelay(Duration.ZERO)
+            .atMost(Duration.ofMinutes(2))
+            .until(() -> searchOrSettle(application, wanted, prefix), Optional::isPresent)
+            .orElseThrow();
+    used.add(new Address(application, id));
+    return id;
+  }
+
+  private Optional<String> searchOrSettle(Application application, int wanted, String prefix) {
+    Optional<String> id =
         IntStream.range(0, 200)
             .mapToObj(i -> prefix + "-" + i)
             .filter(it -> application.order(cluster.node("a"), it, Order.NOTHING, "") == wanted)
-            .findFirst()
-            .orElseThrow();
-    used.add(new Address(application, id));
+            .findFirst();
+    if (id.isEmpty()) {
+      cluster.settle();
+    }
     return id;
   }
 

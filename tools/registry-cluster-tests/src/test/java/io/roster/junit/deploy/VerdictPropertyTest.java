@@ -80,7 +80,10 @@ class VerdictPropertyTest {
           Finding found = isState ? trial.asState() : trial.asMessage();
           Verdict deserved = verdictOf(found, isState);
           int strictness = checked.verdict().compareTo(deserved);
-          if (strictness < 0 || (strictness > 0 && !mayBeStricter(it, deserved))) {
+          if (strictness < 0
+              || (strictness > 0
+                  && !mayBeStricter(it, deserved)
+                  && !isInRemovedElement(it, checked))) {
             disagreements.add(
                 "%sas a %s: expected %s %s%ngot: %s%n"
                     .formatted(
@@ -104,6 +107,17 @@ class VerdictPropertyTest {
   private static boolean mayBeStricter(Case it, Verdict deserved) {
     var strict = List.of(Mutation.ADD_IN_GAP, Mutation.CHANGE_CONTAINER, Mutation.CHANGE_TYPE);
     return deserved != Verdict.SAFE && it.mutations().stream().anyMatch(strict::contains);
+  }
+
+  /**
+   * If the new build has removed a collection, it stores no value in its elements. But an old
+   * handler may put a record with a value there, and the trial runs no handler.
+   */
+  private static boolean isInRemovedElement(Case it, BuildComparison.Result checked) {
+    return it.mutations().contains(Mutation.REMOVE_WITH_NUMBERS)
+        && checked.changes().stream()
+            .filter(change -> change.verdict() != Verdict.SAFE)
+            .allMatch(change -> change.change().startsWith("added to an element"));
   }
 
   private static Verdict verdictOf(Finding found, boolean isState) {
