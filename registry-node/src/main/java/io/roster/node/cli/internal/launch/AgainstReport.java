@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 
 /** What {@code roster node --check --against} has found. The components are JSON keys. */
@@ -57,12 +59,27 @@ record AgainstReport(
         report.unchecked());
   }
 
-  /** A remedy has a line of its own, so that the table fits a terminal. */
+  /** Prints a change of a shared record once. A remedy has its own line, to fit a terminal. */
   void print(PrintWriter out) {
     var table = new Table("verdict", "in", "change");
-    for (Row row : changes) {
+    var subjects = new LinkedHashMap<Row, List<String>>();
+    for (Row it : changes) {
+      var change =
+          new Row(
+              it.verdict(),
+              it.where().isEmpty() ? it.subject() : "",
+              it.where(),
+              it.change(),
+              it.remedy());
+      subjects.computeIfAbsent(change, _ -> new ArrayList<>()).add(it.subject());
+    }
+    for (var entry : subjects.entrySet()) {
+      Row row = entry.getKey();
+      int others = entry.getValue().size() - 1;
+      String subject =
+          entry.getValue().getFirst() + (others == 0 ? "" : " and " + others + " more");
       String where = row.where().isEmpty() ? "" : row.where() + ": ";
-      table.row(row.verdict(), row.subject(), where + row.change());
+      table.row(row.verdict(), subject, where + row.change());
       if (!row.remedy().isEmpty()) {
         table.row("", "", "  remedy: " + row.remedy());
       }

@@ -177,6 +177,21 @@ final class AgainstReportTest {
   }
 
   @Test
+  void the_change_of_a_shared_record_is_printed_once() {
+    var rows =
+        Stream.of("state of cart", "state of order", "message order")
+            .map(it -> new AgainstReport.Row("safe", it, "Item.title", "renamed from name", ""))
+            .toList();
+    var text = new StringWriter();
+
+    new AgainstReport("safe", 0, "worker types: 2", rows, List.of()).print(new PrintWriter(text));
+
+    assertThat(text.toString())
+        .containsOnlyOnce("Item.title")
+        .contains("state of cart and 2 more", "changes: 3");
+  }
+
+  @Test
   void a_spring_boot_jar_gives_its_modules_without_its_other_beans() throws IOException {
     Path unpacked = boot("String name", "");
     moveToLibrary(unpacked, "shop");
