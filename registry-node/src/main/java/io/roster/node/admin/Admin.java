@@ -1,6 +1,7 @@
 package io.roster.node.admin;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.time.Ticker;
@@ -111,7 +112,7 @@ public final class Admin implements AutoCloseable {
     metrics.install(parts.services().registry(), overview::lockCount);
     startPicture(history);
     expiry.watch(part);
-    server = AdminServer.start(options, routes);
+    server = AdminServer.start(options, routes, ByteBudget.of(parts.system()));
     port = server.port();
     addressFile.write(address());
     part.onRestart(
@@ -150,7 +151,11 @@ public final class Admin implements AutoCloseable {
       return;
     }
     try {
-      server = AdminServer.start(options.withAdmin(address().getAddress(), port), routes);
+      server =
+          AdminServer.start(
+              options.withAdmin(address().getAddress(), port),
+              routes,
+              ByteBudget.of(parts.system()));
     } catch (BindException e) {
       LOG.warn("{}: cannot reopen the admin port: {}", options.name(), e.getMessage());
       var _ = part.after(RETRY_DELAY, this::reopen);

@@ -4,9 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Strings;
 import io.javalin.http.Context;
-import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.roster.node.http.internal.HttpSocket;
+import io.roster.node.http.internal.RequestBody;
+import io.roster.node.http.internal.ResponseBody;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +22,13 @@ import java.util.Map;
  */
 record RequestGuard(List<String> tokens, String metricsToken, boolean tls) {
 
-  static final long BODY_BYTES_MAX = 1 << 20;
-
-  void check(Context context) {
+  /** Returns whether the request has shown a token. */
+  boolean check(Context context) {
     if (needsTls(context.req().isSecure(), context.req().getRemoteAddr())) {
       refuse(400, "expected https:// outside this machine, got: http://");
     }
-    if (context.req().getContentLengthLong() > BODY_BYTES_MAX) {
-      refuse(413, "expected a body of at most " + BODY_BYTES_MAX + " bytes, got: more");
+    if (context.req().getContentLengthLong() > RequestBody.BYTES_MAX) {
+      refuse(413, "expected a body of at most " + RequestBody.BYTES_MAX + " bytes, got: more");
     }
     var host = context.header("Host");
     var origin = context.header("Origin");
@@ -36,14 +36,16 @@ record RequestGuard(List<String> tokens, String metricsToken, boolean tls) {
     if (origin != null && !origin.replaceFirst("^https?://", "").equals(host)) {
       refuse(403, "expected no request from another origin, got: " + origin);
     }
-    if (!isOpen(context.path())) {
-      requireToken(context);
+    if (isOpen(context.path())) {
+      return false;
     }
+    requireToken(context);
+    return true;
   }
 
   void requireToken(Context context) {
     if (carries(context, metricsToken)) {
-      if (!context.method().equals(HandlerType.GET) || !context.path().equals("/metrics")) {
+      if (!ResponseBody.isRead(context) || !context.path().equals("/metrics")) {
         refuse(
             403,
             "expected the admin token, got: the metrics token, which allows only GET /metrics");

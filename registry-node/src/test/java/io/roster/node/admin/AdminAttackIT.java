@@ -7,6 +7,7 @@ import io.roster.net.tls.Certificates;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
+import io.roster.node.http.internal.HttpSocket;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class AdminAttackIT {
 
-  private static final int IDLE = 1_000;
+  private static final int IDLE = HttpSocket.UNTRUSTED_MAX + 500;
 
   /** No bytes, a partial request and a partial TLS handshake. */
   private static final byte[][] BEGINNINGS = {{}, {'G', 'E'}, {22, 3, 1}};
@@ -147,7 +148,7 @@ class AdminAttackIT {
       try (var tls = tls()) {
         assertThat(ask(tls, get("/health/ready", "X: y"))).contains("200 OK");
       }
-      for (int i = 0; i < IDLE - 2 * AdminServer.CONNECTIONS_MAX; i++) {
+      for (int i = 0; i < IDLE - HttpSocket.UNTRUSTED_MAX - 256; i++) {
         assertThat(isClosed(idle.remove())).isTrue();
       }
     } finally {

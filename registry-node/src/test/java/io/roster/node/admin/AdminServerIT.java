@@ -2,7 +2,9 @@ package io.roster.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.common.internal.meters.NodeMeters;
@@ -15,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class AdminServerIT {
@@ -34,14 +38,18 @@ class AdminServerIT {
   private static final NodeOptions OPTIONS =
       NodeOptions.loopback("a").withAdminToken("right").withMetricsToken("reader");
 
+  /** More than the buffers of a socket hold. */
+  private static final int LARGE = 8 << 20;
+
   private final FixedNodeView view = new FixedNodeView();
   private volatile Optional<LogHealth> log = Optional.empty();
   private final NodeMetrics metrics = new NodeMetrics(new NodeMeters("a"), "a");
+  private final ByteBudget budget = ByteBudget.create("a");
   private AdminServer server;
 
   @BeforeEach
   void start() throws BindException {
-    server = AdminServer.start(OPTIONS, routes());
+    server = AdminServer.start(OPTIONS, routes(), budget);
   }
 
   @AfterEach
@@ -101,6 +109,50 @@ class AdminServerIT {
 
     assertThat(get("/health/ready")).contains("503", "\"ready\":false");
     assertThat(get("/health/live")).contains("200 OK");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/health/ready",
+        "/names/none/process",
+        "/shop/orders?n=x",
+        "/members",
+        "/",
+        "/no"
+      })
+  void head_has_the_status_of_get_and_no_body(String path) throws IOException {
+    view.ready = false;
+
+    String head = send("HEAD " + path, "");
+
+    assertThat(head).startsWith(get(path).substring(0, 12)).endsWith("\r\n\r\n");
+  }
+
+  @Test
+  void a_body_is_refused_if_its_parsed_values_do_not_fit_into_the_budget() throws IOException {
+    budget.setLimit(8 << 20);
+    budget.named("http", "admin /shop/orders").add(1 << 20);
+
+    assertThat(send("POST /shop/orders", "x".repeat(300_000))).contains("200 OK");
+    assertThat(send("POST /shop/orders", "{},".repeat(100_000)))
+        .contains(" 503 ", "Retry-After: 1", "\"mayHaveRun\":false");
+    await().until(() -> budget.usedBytes() == 1 << 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GET /large/text, 503", "GET /large/list, 503", "POST /large/text, 500"})
+  void a_response_counts_until_it_is_read_and_the_next_is_refused(String request, int status)
+      throws IOException {
+    budget.setLimit(LARGE);
+    try (var unread = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+      unread.getOutputStream().write(withToken(request, "").getBytes(StandardCharsets.UTF_8));
+      await().atMost(Duration.ofSeconds(40)).until(() -> budget.usedBytes() > LARGE / 2);
+
+      assertThat(send(request, "").substring(0, 12)).isEqualTo("HTTP/1.1 " + status);
+      assertThat(get("/members")).contains("200 OK");
+    }
+    await().until(() -> budget.usedBytes() == 0);
   }
 
   @Test
@@ -221,6 +273,8 @@ class AdminServerIT {
   @ParameterizedTest
   @CsvSource({
     "GET /metrics, 200",
+    "HEAD /metrics, 200",
+    "HEAD /members, 403",
     "POST /metrics, 403",
     "GET /metrics/../members, 403",
     "GET /members, 403",
@@ -288,12 +342,31 @@ class AdminServerIT {
     StandardRoutes.install(routes, view, _ -> Optional.empty(), () -> log);
     metrics.install(routes, view);
     routes.get("/shop/orders", request -> new String[] {"order " + request.number("n", 1)});
+    routes.get("/large/text", _ -> "x".repeat(LARGE));
+    routes.post("/large/text", _ -> "x".repeat(LARGE));
+    routes.get(
+        "/large/list",
+        it ->
+            new ListPager<>(String.class, row -> row)
+                .answerInOrder(
+                    it,
+                    IntStream.range(0, 1_000).mapToObj(_ -> "x".repeat(LARGE / 1_000)).toList()));
     routes.post("/shop/orders", request -> Map.of("bytes", request.body().length()));
     return routes;
   }
 
   private String get(String path) throws IOException {
     return ask(request(path, "Host: localhost\r\nAuthorization: Bearer right"));
+  }
+
+  private String send(String request, String body) throws IOException {
+    return ask(withToken(request, body));
+  }
+
+  private static String withToken(String request, String body) {
+    return "%s HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer right\r\nConnection: close\r\n"
+            .formatted(request)
+        + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body);
   }
 
   private String anonymous(String path) throws IOException {

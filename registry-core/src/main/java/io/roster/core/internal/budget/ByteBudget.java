@@ -85,9 +85,12 @@ public final class ByteBudget {
   }
 
   public static ByteBudget of(ProcessSystem system) {
-    return system.extension(
-        ByteBudget.class,
-        () -> new ByteBudget(system.node().name().value(), new HeapGauge()::isFull, Ticker.SYSTEM));
+    return system.extension(ByteBudget.class, () -> create(system.node().name().value()));
+  }
+
+  /** A budget that no node shares. */
+  public static ByteBudget create(String owner) {
+    return new ByteBudget(owner, new HeapGauge()::isFull, Ticker.SYSTEM);
   }
 
   /**

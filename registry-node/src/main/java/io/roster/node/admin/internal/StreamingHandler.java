@@ -1,6 +1,7 @@
 package io.roster.node.admin.internal;
 
 import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
 import io.roster.node.admin.AdminRoutes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,8 +25,12 @@ public interface StreamingHandler extends AdminRoutes.Handler {
       return context.req().getInputStream();
     }
 
+    /** A client that asks only for the headers counts as one that has gone. */
     public OutputStream response() throws IOException {
       context.contentType("application/octet-stream");
+      if (context.method().equals(HandlerType.HEAD)) {
+        throw new IOException("the request is HEAD");
+      }
       return context.res().getOutputStream();
     }
   }

@@ -53,7 +53,7 @@ public final class HttpFailure extends RuntimeException {
   }
 
   final Code code;
-  final int status;
+  public final int status;
 
   private HttpFailure(Code code, int status, String reason) {
     super(Ascii.truncate(reason, TEXT_CHARS_MAX, "…"), null, false, false);

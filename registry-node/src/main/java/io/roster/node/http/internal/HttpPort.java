@@ -11,7 +11,6 @@ import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
-import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
@@ -58,7 +57,6 @@ public final class HttpPort implements AutoCloseable {
   /** The time that services get to return after an outage: an announcement's usual time to live. */
   public static final Duration GRACE = Duration.ofSeconds(15);
 
-  static final int UNTRUSTED_MAX = 1_024;
   private static final String BEARER = "Bearer ";
   private static final Duration READY_POLL = Duration.ofMillis(100);
 
@@ -103,7 +101,7 @@ public final class HttpPort implements AutoCloseable {
     this.options = options;
     bind = options.http().orElseThrow();
     tokens = new HttpTokens(options.httpTokensFile().orElseThrow(), system.ticker());
-    socket = new HttpSocket(bind, options.security().certificates(), UNTRUSTED_MAX);
+    socket = new HttpSocket(bind, options.security().certificates());
     this.budget = budget;
     meters = new HttpMeters(node.registry);
     tracing = system.tracing();
@@ -186,9 +184,7 @@ public final class HttpPort implements AutoCloseable {
 
   private void configure(JavalinConfig config) {
     for (HttpRoute route : routes) {
-      for (HandlerType method : route.methods()) {
-        config.routes.addEndpoint(new Endpoint(method, route.path(), it -> serve(it, route)));
-      }
+      HttpSocket.addRoute(config, route.method(), route.path(), it -> serve(it, route));
     }
     config.routes.exception(EndpointNotFound.class, (_, context) -> serve(context, null));
     config.jetty.modifyServer(server -> server.setErrorHandler(this::onMalformed));
@@ -240,7 +236,7 @@ public final class HttpPort implements AutoCloseable {
     String allowed =
         routes.stream()
             .filter(route -> route.hasPath(context.path()))
-            .flatMap(route -> route.methods().stream())
+            .flatMap(route -> HttpSocket.withHead(route.method()).stream())
             .map(HandlerType::name)
             .sorted()
             .collect(Collectors.joining(", "));

@@ -14,11 +14,6 @@ import java.util.List;
 record HttpRoute(
     HandlerType method, String path, List<Verb> verbs, List<String> query, Handler handler) {
 
-  /** HEAD is GET without the body. */
-  List<HandlerType> methods() {
-    return method.equals(HandlerType.GET) ? List.of(method, HandlerType.HEAD) : List.of(method);
-  }
-
   boolean hasPath(String requested) {
     return requested.matches(path.replace(".", "\\.").replaceAll("\\{\\w+}", "[^/]+") + "/?");
   }

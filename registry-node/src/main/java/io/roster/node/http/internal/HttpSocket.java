@@ -6,6 +6,9 @@ import com.google.common.net.HostAndPort;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
+import io.javalin.http.HandlerType;
+import io.javalin.router.Endpoint;
 import io.roster.core.identity.NodeName;
 import io.roster.net.tls.Certificates;
 import io.roster.node.config.internal.IpAddresses;
@@ -15,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -44,6 +48,12 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  */
 public final class HttpSocket {
 
+  /**
+   * Above so many connections that have shown no token, the oldest of them are closed, so idle ones
+   * cannot block new ones.
+   */
+  public static final int UNTRUSTED_MAX = 1_024;
+
   private static final int CONNECTIONS_MAX = 4_096;
   private static final int THREADS_MAX = 16;
   private static final int THREADS_MIN = 2;
@@ -53,18 +63,12 @@ public final class HttpSocket {
 
   private final InetSocketAddress bind;
   private final Optional<Certificates> certificates;
-  private final int untrustedMax;
   private final Set<EndPoint> trusted =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
-  /**
-   * Above {@code untrustedMax} connections that are not trusted, the oldest of them are closed, so
-   * idle ones cannot block new ones.
-   */
-  public HttpSocket(InetSocketAddress bind, Optional<Certificates> certificates, int untrustedMax) {
+  public HttpSocket(InetSocketAddress bind, Optional<Certificates> certificates) {
     this.bind = bind;
     this.certificates = certificates;
-    this.untrustedMax = untrustedMax;
   }
 
   /**
@@ -103,8 +107,19 @@ public final class HttpSocket {
     }
   }
 
+  /** Adds a route. Javalin itself would answer HEAD with 200, whatever GET answers. */
+  public static void addRoute(
+      JavalinConfig config, HandlerType method, String path, Handler handler) {
+    withHead(method).forEach(it -> config.routes.addEndpoint(new Endpoint(it, path, handler)));
+  }
+
+  /** HEAD is GET without the body. */
+  static List<HandlerType> withHead(HandlerType method) {
+    return method.equals(HandlerType.GET) ? List.of(method, HandlerType.HEAD) : List.of(method);
+  }
+
   /** The connection of this request is never closed to make room for another. */
-  void trust(Context context) {
+  public void trust(Context context) {
     EndPoint end = endPoint(context);
     trusted.add(end instanceof EndPoint.Wrapper tls ? tls.unwrap() : end);
   }
@@ -149,7 +164,7 @@ public final class HttpSocket {
     connector.setHost(bind.getAddress().getHostAddress());
     connector.setPort(bind.getPort());
     connector.setAcceptQueueSize(ACCEPT_QUEUE);
-    connector.addBean(new Eviction(connector, trusted, untrustedMax));
+    connector.addBean(new Eviction(connector, trusted));
     return connector;
   }
 
@@ -184,18 +199,18 @@ public final class HttpSocket {
     }
   }
 
-  private record Eviction(ServerConnector connector, Set<EndPoint> trusted, int untrustedMax)
+  private record Eviction(ServerConnector connector, Set<EndPoint> trusted)
       implements Connection.Listener {
 
     @Override
     public void onOpened(Connection connection) {
-      if (connector.getConnectedEndPoints().size() <= untrustedMax) {
+      if (connector.getConnectedEndPoints().size() <= UNTRUSTED_MAX) {
         return;
       }
       // Jetty still lists connections that have just been closed.
       var open = connector.getConnectedEndPoints().stream().filter(EndPoint::isOpen).toList();
       var untrusted = open.stream().filter(end -> !trusted.contains(end)).toList();
-      int excess = Math.max(untrusted.size() - untrustedMax, open.size() - CONNECTIONS_MAX);
+      int excess = Math.max(untrusted.size() - UNTRUSTED_MAX, open.size() - CONNECTIONS_MAX);
       untrusted.stream()
           .sorted(Comparator.comparingLong(EndPoint::getCreatedTimeStamp))
           .limit(Math.max(0, excess))

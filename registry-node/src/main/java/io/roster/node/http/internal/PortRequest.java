@@ -95,8 +95,14 @@ record PortRequest(
 
   void respond(int status, Object json) throws IOException {
     byte[] bytes = line(json);
-    context.status(status).res().setContentLength(bytes.length);
-    write(bytes);
+    ResponseBody.send(
+        context,
+        backlogs.get(),
+        ResponseBody.heapOf(bytes),
+        () -> {
+          context.status(status).res().setContentLength(bytes.length);
+          flush(bytes);
+        });
   }
 
   static byte[] line(Object json) {
@@ -107,16 +113,21 @@ record PortRequest(
     write(text.getBytes(UTF_8));
   }
 
-  /** Returns when the bytes are sent, so that a leaving node can wait for that. */
-  private void write(byte[] bytes) throws IOException {
-    long held = 3L * bytes.length; // with the values that they were made from
+  /** Writes a part of a stream, which cannot be refused and so must be small. */
+  void write(byte[] bytes) throws IOException {
+    long held = ResponseBody.heapOf(bytes);
     Backlog backlog = backlogs.get();
     backlog.add(held);
     try {
-      context.res().getOutputStream().write(bytes);
-      context.res().flushBuffer();
+      flush(bytes);
     } finally {
       backlog.release(held);
     }
+  }
+
+  /** Returns when the bytes are sent, so that a leaving node can wait for that. */
+  private void flush(byte[] bytes) throws IOException {
+    context.res().getOutputStream().write(bytes);
+    context.res().flushBuffer();
   }
 }

@@ -9,12 +9,13 @@ import io.roster.net.internal.input.UserText;
 import io.roster.node.http.internal.HttpFailure.Code;
 import java.io.IOException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The body of one request, which counts in the node's budget until it is closed. */
-final class RequestBody implements AutoCloseable {
+/** The body of a request to either port. It counts in the node's budget until it is closed. */
+public final class RequestBody implements AutoCloseable {
 
-  static final int BYTES_MAX = 1 << 20;
+  public static final int BYTES_MAX = 1 << 20;
   private static final int STALLED = 408;
   private static final int DISCARDED_MAX = 8 * BYTES_MAX;
 
@@ -29,7 +30,7 @@ final class RequestBody implements AutoCloseable {
   private final Supplier<Backlog> backlogs;
   private Runnable release = () -> {};
 
-  RequestBody(Supplier<Backlog> backlogs) {
+  public RequestBody(Supplier<Backlog> backlogs) {
     this.backlogs = backlogs;
   }
 
@@ -38,7 +39,13 @@ final class RequestBody implements AutoCloseable {
     count(1);
   }
 
-  String read(Context context) {
+  /** Reads UTF-8. */
+  public String read(Context context) {
+    return read(context, bytes -> UserText.decode(bytes, "the body"));
+  }
+
+  /** Throws an {@link HttpFailure} if the body is bad, or the node has no room to parse it. */
+  public String read(Context context, Function<byte[], String> decode) {
     long length = context.req().getContentLengthLong();
     if (!isPresent(context)) {
       return "";
@@ -49,7 +56,7 @@ final class RequestBody implements AutoCloseable {
     try {
       byte[] bytes = context.req().getInputStream().readNBytes(expected);
       requireAllowed(bytes.length);
-      String text = PortRequest.valid(() -> UserText.decode(bytes, "the body"));
+      String text = PortRequest.valid(() -> decode.apply(bytes));
       count((long) COPIES * bytes.length + (long) VALUE_BYTES * BEFORE_VALUE.countIn(text));
       return text;
     } catch (IOException e) {
@@ -68,7 +75,7 @@ final class RequestBody implements AutoCloseable {
    * Ends the body of a refused request. Many clients read no response until they have sent it all,
    * and Jetty closes a connection with an unread body without saying so.
    */
-  static void discard(Context context, HttpFailure failure) {
+  public static void discard(Context context, HttpFailure failure) {
     if (!isPresent(context)) {
       return;
     }

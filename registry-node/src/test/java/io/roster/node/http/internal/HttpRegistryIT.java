@@ -286,7 +286,7 @@ class HttpRegistryIT {
     try (var watch = watch(user, "kept");
         var sockets = Closer.create()) {
       Socket oldest = sockets.register(new Socket(port.getAddress(), port.getPort()));
-      for (int i = 0; i < HttpPort.UNTRUSTED_MAX + 50; i++) {
+      for (int i = 0; i < HttpSocket.UNTRUSTED_MAX + 50; i++) {
         sockets.register(new Socket(port.getAddress(), port.getPort()));
       }
       assertThat(oldest.getInputStream().read()).isEqualTo(-1);

@@ -32,7 +32,7 @@ final class HttpCallers {
   /** Opens the bare route, on the same kind of server as the HTTP port, and returns its port. */
   static int openEcho(NodeName node) throws IOException {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    return new HttpSocket(bind, Optional.empty(), Integer.MAX_VALUE)
+    return new HttpSocket(bind, Optional.empty())
         .open(
             "echo",
             node,
