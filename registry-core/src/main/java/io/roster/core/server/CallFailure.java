@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why a call has no reply. {@link #certainlyNotRun} tells whether a retry is safe.
  *
- * <p>If a reply is too large or cannot be encoded or decoded, the call has run. It fails at once as
- * {@code ServerDown} with {@code Crashed}, or in a client also as {@code Unknown}.
+ * <p>If a reply is too large, is dropped under overload, or cannot be encoded or decoded, the call
+ * has run. It fails at once as {@code ServerDown} with {@code Crashed}, or in a client also as
+ * {@code Unknown}.
  */
 public sealed interface CallFailure {
   /** No process is registered under the name. */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An exception becomes the summary of a {@code Crashed}, because a reason must be encodable;
  * only the crash report keeps the exception. Other nodes get its detail if that is a registered
- * message of at most 64 KiB. After {@code Moved}, messages are forwarded to the new pid for a
- * minute, and linked processes keep running.
+ * message of at most 64 KiB, and they get long reasons shortened. After {@code Moved}, messages are
+ * forwarded to the new pid for a minute, and linked processes keep running.
  *
  * @see <a href="https://www.erlang.org/doc/system/ref_man_processes.html#process-termination">exit
  *     reasons</a>

@@ -112,6 +112,10 @@ final class ClientConnection implements AutoCloseable {
     @Nullable Recipient recipient() {
       return operation instanceof Operation.Deliver message ? message.to() : null;
     }
+
+    long key() {
+      return operation instanceof Operation.Deliver message ? message.to().key() : 0;
+    }
   }
 
   ClientConnection(
@@ -212,7 +216,7 @@ final class ClientConnection implements AutoCloseable {
     var future = new RequestFuture();
     locked(
         () -> {
-          CallFailure rejection = rejection();
+          CallFailure rejection = rejection(operation);
           if (rejection != null) {
             future.complete(new Result.Failure(rejection));
             return;
@@ -241,7 +245,7 @@ final class ClientConnection implements AutoCloseable {
     }
   }
 
-  private @Nullable CallFailure rejection() {
+  private @Nullable CallFailure rejection(Operation operation) {
     String reason = closed ? "the client is closed" : refusal;
     if (reason != null) {
       return new CallFailure.NotSent(reason);
@@ -250,7 +254,9 @@ final class ClientConnection implements AutoCloseable {
     for (Dial dial : open) {
       pending += dial.sent.size();
     }
-    return pending >= PENDING_MAX ? new CallFailure.Overloaded(null, pending) : null;
+    return pending >= PENDING_MAX && !operation.isRenewal()
+        ? new CallFailure.Overloaded(null, pending)
+        : null;
   }
 
   private void send(Pending pending) {
@@ -267,7 +273,7 @@ final class ClientConnection implements AutoCloseable {
     }
     long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos));
     var request = new Request(pending.id, pending.operation, millis, pending.traceparent);
-    switch (to.connection().send(ClientWire.encode(request))) {
+    switch (transmit(to.connection(), request, pending.key())) {
       case Sent.Queued() -> to.sent.put(pending.id, pending);
       // onClosed follows. The request waits for the next connection.
       case Sent.NotConnected() -> postpone(pending);
@@ -276,6 +282,15 @@ final class ClientConnection implements AutoCloseable {
       case Sent.TooLarge(long bytes, long bytesMax) ->
           fail(pending, new CallFailure.TooLarge(bytes, bytesMax));
     }
+  }
+
+  /** Large messages delay only later ones to their recipient, and take no room from renewals. */
+  private static Sent transmit(NodeConnection connection, Request request, long key) {
+    ByteString frame = ClientWire.encode(request);
+    Sent sent = connection.send(frame, key);
+    return sent instanceof Sent.Overloaded && request.operation().isRenewal()
+        ? connection.sendVital(frame)
+        : sent;
   }
 
   /** A change of a subscription is for one connection. The next one gets the current topics. */
@@ -313,8 +328,10 @@ final class ClientConnection implements AutoCloseable {
       fail(waiting, new CallFailure.NotSent(reason));
     }
     for (Dial dial : List.copyOf(open)) {
-      if (dial.sent.containsKey(id)) {
-        dial.connection().send(ClientWire.encode(new Request(id, new Operation.Cancel(), 1, "")));
+      Pending sent = dial.sent.get(id);
+      if (sent != null) {
+        var cancel = new Request(id, new Operation.Cancel(), 1, "");
+        dial.connection().send(ClientWire.encode(cancel), sent.key());
         finish(dial, id, new Result.Failure(new CallFailure.Unknown("no reply in time")));
       }
     }

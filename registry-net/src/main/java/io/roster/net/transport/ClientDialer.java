@@ -30,12 +30,23 @@ public interface ClientDialer extends AutoCloseable {
     void onFailed(boolean refused, String reason);
   }
 
-  /** A client's connection. Thread-safe and non-blocking; frames stay in order. */
+  /** A client's connection. Thread-safe and non-blocking. */
   interface NodeConnection {
 
     NodeId node();
 
+    /** Sends a frame with the key zero. */
     Sent send(ByteString payload);
+
+    /** Frames with equal keys stay in order. */
+    default Sent send(ByteString payload, long key) {
+      return send(payload);
+    }
+
+    /** Sends a small frame that may exceed the limit of the send buffer. */
+    default Sent sendVital(ByteString payload) {
+      return send(payload);
+    }
 
     void close();
   }

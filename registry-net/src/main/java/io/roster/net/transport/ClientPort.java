@@ -27,12 +27,25 @@ public interface ClientPort {
     void onClose(ClientSession session);
   }
 
-  /** The node's end of a connection. Thread-safe and non-blocking; frames stay in order. */
+  /**
+   * The node's end of a connection. Thread-safe and non-blocking. Frames with equal keys stay in
+   * order, and the default key is zero.
+   */
   interface ClientSession {
 
+    /** Sends a small frame. It is refused only in a flood that would exhaust the node's memory. */
     Sent send(ByteString payload);
 
-    /** Like {@link #send}, but leaves a part of the send buffer free for other frames. */
+    default Sent send(ByteString payload, long key) {
+      return send(payload);
+    }
+
+    /** Sends a frame if the node's budget has room for it. */
+    default Sent sendReply(ByteString payload, long key) {
+      return send(payload);
+    }
+
+    /** Sends a frame if the budget has room, and a part of the send buffer stays free. */
     default Sent sendLeavingRoom(ByteString payload) {
       return send(payload);
     }

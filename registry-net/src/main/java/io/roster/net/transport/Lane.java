@@ -1,7 +1,7 @@
 package io.roster.net.transport;
 
 /**
- * Selects a connection of a link. Frames on one lane stay in order.
+ * Selects a connection of a link. Frames with equal lanes stay in order.
  *
  * @hidden Internal: public only for Roster's own packages.
  */
@@ -10,7 +10,7 @@ public sealed interface Lane {
   /** For names and hand-offs, which user traffic must not delay. */
   record Control() implements Lane {}
 
-  /** For user traffic. Equal keys share a lane; the key is usually the sender's serial. */
+  /** For user traffic. The key is usually the sender's serial. Several keys share a connection. */
   record Data(long key) implements Lane {}
 
   static Lane control() {

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /**
  * Sends frames to other nodes. Thread-safe and non-blocking.
  *
- * <p>Frames on one lane arrive in order until the link breaks. They are never resent.
+ * <p>Frames with equal {@link Lane}s arrive in order until the link breaks. They are never resent.
  *
  * @hidden Internal: public only for Roster's own packages.
  */
@@ -28,8 +28,16 @@ public interface Transport {
   Sent send(NodeName peer, Lane lane, Frame frame);
 
   /**
-   * Sends a frame that must not be dropped while the link is up. It may exceed the buffer limit by
-   * a reserve; beyond that, the link closes. Never returns {@link Sent.Overloaded}.
+   * Like {@link #send}, but the frame waits beyond the buffer's limit while the budget has room.
+   */
+  default Sent sendReply(NodeName peer, Lane lane, Frame frame) {
+    return send(peer, lane, frame);
+  }
+
+  /**
+   * Sends a frame that must not be dropped while the link is up. It needs no room in the buffer or
+   * the budget. Only a flood of such frames that would exhaust the node's memory closes the link.
+   * Never returns {@link Sent.Overloaded}.
    */
   default Sent sendOrBreak(NodeName peer, Lane lane, Frame frame) {
     return send(peer, lane, frame);

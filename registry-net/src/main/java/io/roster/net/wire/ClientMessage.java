@@ -22,6 +22,11 @@ public sealed interface ClientMessage {
   record Response(long id, Result result) implements ClientMessage {}
 
   sealed interface Operation {
+    /** Whether it renews leases. It decodes the request, so ask only under overload. */
+    default boolean isRenewal() {
+      return this instanceof Registry(var request) && RegistryWire.isRenewal(request);
+    }
+
     /** An empty {@code workerType} accepts a recipient of any type. */
     record Deliver(Recipient to, String type, ByteString value, boolean isCall, String workerType)
         implements Operation {}
@@ -50,6 +55,11 @@ public sealed interface ClientMessage {
   }
 
   sealed interface Recipient {
+    /** Keeps its frames in order on a client's connection. Negative, unlike all other keys. */
+    default long key() {
+      return -1 - Integer.toUnsignedLong(hashCode());
+    }
+
     record Global(ProcessName name) implements Recipient {}
 
     /** A pid, or a local name on a node. */
@@ -64,6 +74,10 @@ public sealed interface ClientMessage {
     record Owner(Optional<Pid> pid) implements Result {}
 
     record Failure(CallFailure failure, FailureCode code) implements Result {
+      /** A repeat of an exactly-once call may bring such a reply. */
+      public static final String DROPPED_REPLY =
+          "the call ran, but an overloaded node dropped its reply";
+
       public Failure(CallFailure failure) {
         this(failure, FailureCode.OTHER);
       }

@@ -162,9 +162,9 @@ public final class ClientWire {
       case CallFailure.ServerDown(var server, ExitReason.StateUnreachable(var worker)) ->
           proto.setStateUnreachable(worker.value());
       case CallFailure.ServerDown(var server, ExitReason.Crashed crash) when server == null ->
-          proto.setServerDown(crash.summary());
+          proto.setServerDown(ExitReasonWire.bounded(crash.summary()));
       case CallFailure.ServerDown(var server, var reason) ->
-          proto.setServerDown(server + ": " + reason);
+          proto.setServerDown(ExitReasonWire.bounded(server + ": " + reason));
       case CallFailure.NotSent(String detail) -> proto.setNoConnection(detail);
       case CallFailure.Overloaded(var server, long queued) -> proto.setOverloaded(queued);
       case CallFailure.TooLarge(long bytes, long bytesMax) ->

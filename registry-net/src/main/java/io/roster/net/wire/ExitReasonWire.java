@@ -6,10 +6,12 @@ import io.roster.proto.signals.Detail;
 import io.roster.proto.signals.Nothing;
 import org.jspecify.annotations.Nullable;
 
-/** Converts exit reasons to and from protobuf. Truncates text that would not fit in a frame. */
+/** Converts exit reasons to and from protobuf. Truncates long text. */
 public final class ExitReasonWire {
 
-  static final int TEXT_MAX = 2 << 20;
+  public static final int TEXT_MAX = 4_096;
+
+  private static final int NOTE_CHARS_MAX = 32;
 
   private ExitReasonWire() {}
 
@@ -54,9 +56,17 @@ public final class ExitReasonWire {
   }
 
   static String bounded(String text) {
-    return text.length() <= TEXT_MAX
-        ? text
-        : text.substring(0, TEXT_MAX) + "… (" + (text.length() - TEXT_MAX) + " characters cut)";
+    return cut(text, TEXT_MAX);
+  }
+
+  /** A text of at most {@code charsMax} characters, which says how many it lacks. */
+  public static String cut(String text, int charsMax) {
+    if (text.length() <= charsMax) {
+      return text;
+    }
+    int end = charsMax - NOTE_CHARS_MAX;
+    end -= Character.isLowSurrogate(text.charAt(end)) ? 1 : 0;
+    return text.substring(0, end) + "… (" + (text.length() - end) + " characters cut)";
   }
 
   /** An unknown reason becomes a {@code Crashed}, so that the exit is still reported. */

@@ -27,6 +27,16 @@ public final class RegistryWire<T> {
     codec = types.codecOf(type);
   }
 
+  static boolean isRenewal(ByteString bytes) {
+    try {
+      RegistryRequest request = REQUESTS.decode(bytes);
+      return request instanceof RegistryRequest.Renew
+          || request instanceof RegistryRequest.RenewAll;
+    } catch (WireException e) {
+      return false;
+    }
+  }
+
   /** Throws {@link IllegalArgumentException} for a value that cannot be encoded. */
   public ByteString encode(T value) {
     try {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +38,8 @@ final class ClientConversation {
   /** Fits into the smallest frame that a client can ask for. */
   private static final int SHORT_TEXT_CHARS_MAX = 250;
 
-  /** A few replies of this size fill the send buffer although the client reads them promptly. */
-  private static final int LARGE_REPLY_BYTES = 1 << 20;
+  /** A result of this size is always sent, because a failure in its place would be no smaller. */
+  private static final int TINY_BYTES = 128;
 
   /** What a pending request takes besides its message. */
   private static final int REQUEST_BYTES = 1 << 10;
@@ -99,20 +100,25 @@ final class ClientConversation {
     }
     long id = request.id();
     var budget = Duration.ofMillis(Math.clamp(request.budgetMillis(), 1, BUDGET_MILLIS_MAX));
-    switch (request.operation()) {
+    Operation operation = request.operation();
+    switch (operation) {
       case Operation.Deliver message -> deliver(id, message, budget, request.traceparent());
       case Operation.Whereis(var name) ->
           node.names
               .whereis(name, budget)
               .<Result>thenApply(Result.Owner::new)
               .exceptionally(e -> new Result.Failure(failureOf(e)))
-              .thenAccept(result -> respond(id, result));
+              .thenAccept(result -> respond(id, operation, result));
       case Operation.Listen(var topic, boolean isOn) ->
-          respond(id, isOn ? feed.subscribe(topic.value()) : feed.unsubscribe(topic.value()));
-      case Operation.Find search -> node.searches.start(search, result -> respond(id, result));
+          respond(
+              id,
+              operation,
+              isOn ? feed.subscribe(topic.value()) : feed.unsubscribe(topic.value()));
+      case Operation.Find search ->
+          node.searches.start(search, result -> respond(id, operation, result));
       case Operation.Registry(var bytes) ->
-          registry.serve(bytes, reply -> respond(id, new Result.Reply("", reply)));
-      case Operation.Sync() -> sync(id);
+          registry.serve(bytes, reply -> respond(id, operation, new Result.Reply("", reply)));
+      case Operation.Sync() -> sync(result -> respond(id, operation, result));
       case Operation.Cancel() -> {
         var found = pending.get(id);
         if (found != null) {
@@ -122,12 +128,12 @@ final class ClientConversation {
     }
   }
 
-  private void sync(long id) {
+  private void sync(Consumer<Result> respond) {
     ClientRebalancer rebalancer = node.rebalancer;
     if (rebalancer == null) {
-      respond(id, new Result.Failure(new CallFailure.NotSent("the node is starting")));
+      respond.accept(new Result.Failure(new CallFailure.NotSent("the node is starting")));
     } else {
-      rebalancer.sync(this, result -> respond(id, result));
+      rebalancer.sync(this, respond);
     }
   }
 
@@ -153,10 +159,11 @@ final class ClientConversation {
     long bytes = bytesToCharge(message);
     Charge charge = bytes == 0 ? null : charge(message.to(), bytes);
     if (bytes > 0 && charge == null) {
-      respond(id, new Result.Failure(new CallFailure.Overloaded(null, pending.size())));
+      respond(id, message, new Result.Failure(new CallFailure.Overloaded(null, pending.size())));
       return;
     }
-    var delivery = new Delivery(node, message, budget, traceparent, result -> respond(id, result));
+    var delivery =
+        new Delivery(node, message, budget, traceparent, result -> respond(id, message, result));
     var expiry = node.system.timers().after(budget, delivery::cancel);
     pending.put(id, new Pending(delivery, expiry, charge));
     delivery.start(order.add(message.to()));
@@ -189,26 +196,38 @@ final class ClientConversation {
     return charge;
   }
 
-  private void respond(long id, Result result) {
+  private void respond(long id, Operation operation, Result result) {
     var done = pending.remove(id);
     if (done != null) {
       done.end();
       result.endSpan(done.delivery.span);
     }
     ByteString frame = ClientWire.encode(new Response(id, result));
-    Sent sent = session.send(frame);
-    if (sent instanceof Sent.TooLarge
-        || (sent instanceof Sent.Overloaded && frame.size() >= LARGE_REPLY_BYTES)) {
-      send(ClientWire.encode(new Response(id, substitute(result, sent))));
-    } else {
-      closeIfSlow(sent);
+    long key = keyOf(id, operation);
+    Sent sent = session.sendReply(frame, key);
+    if (sent instanceof Sent.Overloaded && (frame.size() <= TINY_BYTES || operation.isRenewal())) {
+      closeIfSlow(session.send(frame, key));
+    } else if (sent instanceof Sent.Overloaded || sent instanceof Sent.TooLarge) {
+      closeIfSlow(session.send(ClientWire.encode(new Response(id, substitute(result, sent))), key));
     }
+  }
+
+  /** The results of one recipient stay in order, and so does all that concerns publications. */
+  private static long keyOf(long id, Operation operation) {
+    return switch (operation) {
+      case Operation.Deliver message -> message.to().key();
+      case Operation.Listen listen -> 0;
+      case Operation.Sync sync -> 0;
+      default -> id;
+    };
   }
 
   /** A short failure in place of a result that cannot be sent. */
   private static Result substitute(Result result, Sent why) {
     if (!(result instanceof Result.Failure(CallFailure failure, var code))) {
-      return Result.Failure.ofUnusableReply("sent", why);
+      return why instanceof Sent.Overloaded
+          ? new Result.Failure(new CallFailure.Unknown(Result.Failure.DROPPED_REPLY))
+          : Result.Failure.ofUnusableReply("sent", why);
     }
     String text = Ascii.truncate(failure.toString(), SHORT_TEXT_CHARS_MAX, "…");
     return new Result.Failure(

@@ -43,7 +43,6 @@ final class ClientFeed implements TopicListeners.Listener {
     topics.clear();
   }
 
-  /** A reply that does not fit closes the connection, so publications leave room for replies. */
   @Override
   public void onPublished(Result.Published publication) {
     Sent sent = session.sendLeavingRoom(ClientWire.encode(new Response(0, publication)));

@@ -22,6 +22,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.SignalEnvelope;
 import io.roster.net.wire.SignalEnvelope.CallMonitor;
 import io.roster.net.wire.SignalEnvelope.Content;
@@ -34,11 +35,16 @@ import org.jspecify.annotations.Nullable;
  * Sends signals to other nodes and delivers theirs. Thread-safe and non-blocking.
  *
  * <p>The sender's serial selects the lane, so its signals to one node stay in order. Messages can
- * be refused. Replies and other signals cannot, because links, monitors and calls depend on them:
- * on overload the link closes instead. {@code NoConnection} fires before any signal of the next
- * link.
+ * be refused. A reply waits while the budget has room; otherwise its caller is told that the call
+ * has run. Other signals are small and always have room, because links, monitors and calls depend
+ * on them. {@code NoConnection} fires before any signal of the next link.
  */
 public final class RemoteSignals implements RemoteRouter {
+
+  /** One of the methods of {@link Transport}. */
+  private interface Send {
+    Sent apply(Transport transport, NodeName peer, Lane lane, Frame frame);
+  }
 
   private final ProcessSystem system;
   private final SignalGateway gateway;
@@ -89,7 +95,7 @@ public final class RemoteSignals implements RemoteRouter {
 
   @Override
   public SendResult forward(Pid from, Pid to, Signal.Message message, double fillMax) {
-    // One at a time: several large messages could exceed the buffer's reserve and close the link.
+    // One at a time: several large messages could take the buffer far beyond its limit.
     synchronized (forwarding) {
       return transport.fill(to.nodeName(), Lane.data(from.serial())) > fillMax
           ? new SendResult.Overloaded(to, 0)
@@ -112,7 +118,7 @@ public final class RemoteSignals implements RemoteRouter {
   public void reportExit(Pid from, Signal.Down down) {
     var content = new Content.Exited((Signal.Down) details.outbound(down));
     var envelope = new SignalEnvelope(from.serial(), Optional.empty(), content, "");
-    var unused = send(down.ref().node().name(), envelope, true);
+    var unused = send(down.ref().node().name(), envelope, Transport::sendOrBreak);
   }
 
   @Override
@@ -154,12 +160,11 @@ public final class RemoteSignals implements RemoteRouter {
     boolean isReply = to instanceof Alias;
     String traceparent =
         isReply || message.isTraced() ? message.traceparent() : system.tracing().current();
-    var result =
-        send(
-            to.nodeName(),
-            new SignalEnvelope(from.serial(), Optional.of(to), body, traceparent),
-            isReply || isAdmitted);
-    if (result instanceof SendResult.TooLarge) {
+    Send how =
+        isReply ? Transport::sendReply : isAdmitted ? Transport::sendOrBreak : Transport::send;
+    var envelope = new SignalEnvelope(from.serial(), Optional.of(to), body, traceparent);
+    var result = send(to.nodeName(), envelope, how);
+    if (result instanceof SendResult.TooLarge || result instanceof SendResult.Overloaded) {
       notifyCaller(from, to, result, body.type());
     }
     return result;
@@ -197,21 +202,22 @@ public final class RemoteSignals implements RemoteRouter {
 
   private SendResult sendSignal(Pid from, NodeName node, Optional<Destination> to, Signal signal) {
     var content = new Content.Plain(details.outbound(signal));
-    return send(node, new SignalEnvelope(from.serial(), to, content, ""), true);
+    return send(node, new SignalEnvelope(from.serial(), to, content, ""), Transport::sendOrBreak);
   }
 
   /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
   private void sendRefusal(Pid from, NodeName node, Content.Refusal refusal) {
     var envelope = new SignalEnvelope(from.serial(), Optional.empty(), refusal, "");
-    var unused = send(node, envelope, refusal.replyTo().isPresent());
+    var unused =
+        send(
+            node,
+            envelope,
+            refusal.replyTo().isPresent() ? Transport::sendOrBreak : Transport::send);
   }
 
-  private SendResult send(NodeName node, SignalEnvelope envelope, boolean orBreak) {
+  private SendResult send(NodeName node, SignalEnvelope envelope, Send how) {
     var frame = new Frame(Feature.SIGNALS, SignalWire.encode(envelope));
-    var lane = Lane.data(envelope.from());
-    var sent =
-        orBreak ? transport.sendOrBreak(node, lane, frame) : transport.send(node, lane, frame);
-    return switch (sent) {
+    return switch (how.apply(transport, node, Lane.data(envelope.from()), frame)) {
       case Sent.Queued() -> SendResult.delivered();
       case Sent.NotConnected() -> new SendResult.ConnectionLost(node);
       case Sent.Overloaded(long buffered) ->
@@ -265,7 +271,11 @@ public final class RemoteSignals implements RemoteRouter {
 
   private void failCall(Alias caller, SendResult why, boolean hasRun) {
     if (hasRun) {
-      gateway.replyLost(caller, "the reply cannot be sent: " + why);
+      gateway.replyLost(
+          caller,
+          why instanceof SendResult.Overloaded
+              ? Result.Failure.DROPPED_REPLY
+              : "the reply cannot be sent: " + why);
     } else {
       var unused = gateway.refuse(caller, why);
     }

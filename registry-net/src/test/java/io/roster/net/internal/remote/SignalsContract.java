@@ -392,9 +392,9 @@ interface SignalsContract {
   }
 
   @Test
-  default void a_reason_of_a_megabyte_arrives_whole() throws Exception {
+  default void a_reason_of_4096_characters_arrives_whole() throws Exception {
     Pid pid = sleeper();
-    var large = new ExitReason.Crashed("x".repeat(1 << 20));
+    var large = new ExitReason.Crashed("x".repeat(4_096));
 
     Signal.Down down =
         inProcess(

@@ -12,6 +12,7 @@ import io.roster.net.transport.ClientPort.ClientListener;
 import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
+import io.roster.net.transport.internal.netty.Outgoing.Urgency;
 import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
 import java.util.Set;
@@ -54,12 +55,22 @@ final class ClientSessions {
 
     @Override
     public Sent send(ByteString payload) {
-      return lane.send(Feature.CLIENT, payload, 0);
+      return send(payload, 0);
+    }
+
+    @Override
+    public Sent send(ByteString payload, long key) {
+      return lane.send(Feature.CLIENT.number(), payload, key, Urgency.VITAL);
+    }
+
+    @Override
+    public Sent sendReply(ByteString payload, long key) {
+      return lane.send(Feature.CLIENT.number(), payload, key, Urgency.REPLY);
     }
 
     @Override
     public Sent sendLeavingRoom(ByteString payload) {
-      return lane.sendLeavingRoom(Feature.CLIENT, payload);
+      return lane.send(Feature.CLIENT.number(), payload, 0, Urgency.PUBLICATION);
     }
 
     @Override
@@ -150,16 +161,12 @@ final class ClientSessions {
     }
     decoder.takeTurns(frames);
     session.lane.drawFrom(known, "client", session.label);
-    var stalled = new AtomicInteger();
-    session.lane.every(
+    session.lane.whenStalled(
         times.heartbeat(),
+        Math.ceilDiv(times.missedHeartbeatsMax(), 2),
         () -> {
-          if (!session.lane.pollStalled()) {
-            stalled.set(0);
-          } else if (stalled.incrementAndGet() == Math.ceilDiv(times.missedHeartbeatsMax(), 2)) {
-            known.onDisconnected(session.label);
-            session.close("client is too slow: it has stopped reading");
-          }
+          known.onDisconnected(session.label);
+          session.close("client is too slow: it has stopped reading");
         });
   }
 

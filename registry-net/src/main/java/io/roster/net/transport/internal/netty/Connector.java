@@ -14,6 +14,7 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -53,6 +54,12 @@ final class Connector {
 
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+  /**
+   * A socket would take megabytes, which small frames could not overtake, and behind which a slow
+   * peer would seem to read nothing. The limit does not apply to the bytes in flight.
+   */
+  private static final long UNSENT_BYTES_MAX = SendBuffer.PROMPT_BYTES;
 
   /** Shorter than the handshake timeout, so that the dialler can try another relay. */
   private static final Duration RELAY_CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -226,6 +233,8 @@ final class Connector {
           }
         }
         channel.config().setWriteBufferWaterMark(WATER_MARK);
+        // Only with epoll. Other channels ignore it.
+        channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES_MAX);
         pipeline.addLast(new FrameDecoder());
         then.accept(channel);
       }

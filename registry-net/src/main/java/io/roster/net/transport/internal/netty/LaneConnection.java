@@ -14,7 +14,7 @@ import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.internal.link.Link;
-import io.roster.net.transport.internal.netty.SendBacklog.Urgency;
+import io.roster.net.transport.internal.netty.Outgoing.Urgency;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Goodbye;
@@ -47,6 +47,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
 
   /** How long a closing connection may continue to write. */
   private static final long LINGER_MILLIS = 1000;
+
+  /** Small messages may exceed the limit of the buffer by this part of it. */
+  private static final int SMALL_RESERVE_DIVISOR = 32;
 
   private enum Reading {
     WAITING,
@@ -85,6 +88,8 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   /** Confined to the event loop. */
   private long polledBytes;
 
+  private int stalledPolls;
+
   LaneConnection(Channel channel, LinkOptions.Limits limits, int protocol) {
     this.channel = channel;
     this.limits = limits;
@@ -106,7 +111,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
 
   /** Makes the send buffer draw from a budget. Call it before {@link #attach}. */
   void drawFrom(ByteBudget budget, String kind, String name) {
-    buffer.backlog = new SendBacklog(budget, kind, name, buffer::bytes);
+    buffer.backlog = new SendBacklog(budget, kind, name, buffer);
   }
 
   private void reportClose(Consumer<String> onClosed) {
@@ -221,25 +226,39 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return hasActivity.getAndSet(false);
   }
 
-  /**
-   * Whether the peer has taken nothing since the last call, although room is short. Call it on the
-   * event loop.
-   */
-  boolean pollStalled() {
+  /** Runs {@code action} once the peer has taken nothing for so many intervals of short room. */
+  void whenStalled(Duration interval, int intervals, Runnable action) {
+    every(
+        interval,
+        () -> {
+          stalledPolls = pollStalled() ? stalledPolls + 1 : 0;
+          if (stalledPolls == intervals) {
+            action.run();
+          }
+        });
+  }
+
+  private boolean pollStalled() {
     buffer.trim();
     var writing = channel.unsafe().outboundBuffer();
-    long taken = writtenBytes.get() + (writing == null ? 0 : writing.currentProgress());
-    if (taken != polledBytes || buffer.bytes() == 0) {
+    // With TLS, a frame is many writes, of which each leaves the pending bytes.
+    long taken =
+        writtenBytes.get()
+            + (writing == null ? 0 : writing.currentProgress() - writing.totalPendingWriteBytes());
+    if (taken != polledBytes || buffer.bytes() == 0 || !isWriter) {
       polledBytes = taken;
       hasRefused = false;
       return false;
     }
     SendBacklog backlog = buffer.backlog;
-    return hasRefused || (backlog != null && backlog.isShort());
+    return hasRefused
+        || buffer.bytes() > limits.bufferBytesMax()
+        || (backlog != null && backlog.isShort());
   }
 
+  /** The used share of the buffer, with its reserve for small messages. */
   double fill() {
-    return (double) buffer.bytes() / limits.bufferBytesMax();
+    return (double) buffer.usedBytes() / bytesMaxOfSmall();
   }
 
   long movedBytes() {
@@ -254,29 +273,22 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     buffer.add(LinkWire.encode(new Heartbeat()));
   }
 
-  /** Queues a frame, which may exceed the buffer limit by {@code reserveBytes}. */
-  Sent send(Feature feature, ByteString payload, long reserveBytes) {
-    return send(feature, payload, reserveBytes, Urgency.PREFERRED);
+  /** Queues a message. Frames with equal keys stay in order. */
+  Sent send(Feature feature, ByteString payload, long key) {
+    return send(feature.number(), payload, key, Urgency.MESSAGE);
   }
 
-  Sent send(Feature feature, ByteString payload, long reserveBytes, Urgency urgency) {
-    return send(feature.number(), payload, reserveBytes, urgency);
+  Sent send(int feature, ByteString payload, long key, Urgency urgency) {
+    return send(new Outgoing(feature, payload, key, urgency), false);
   }
 
-  Sent send(int feature, ByteString payload, long reserveBytes, Urgency urgency) {
-    return send(feature, payload, reserveBytes, urgency, false);
-  }
-
-  private Sent send(
-      int feature, ByteString payload, long reserveBytes, Urgency urgency, boolean mayWait) {
-    if (payload.size() > limits.frameBytesMax()) {
-      return new Sent.TooLarge(payload.size(), limits.frameBytesMax());
+  private Sent send(Outgoing frame, boolean mayWait) {
+    if (frame.payload().size() > limits.frameBytesMax()) {
+      return new Sent.TooLarge(frame.payload().size(), limits.frameBytesMax());
     }
     SendBacklog backlog = buffer.backlog;
-    boolean hasRoom = backlog == null || backlog.admits(payload.size(), urgency);
-    Sent sent =
-        buffer.offer(
-            feature, payload, hasRoom ? limits.bufferBytesMax() + reserveBytes : 0, mayWait);
+    boolean hasRoom = backlog == null || backlog.admits(frame);
+    Sent sent = buffer.offer(frame, hasRoom ? bytesMax(frame, backlog != null) : -1, mayWait);
     if (backlog != null && sent instanceof Sent.Overloaded) {
       hasRefused = true;
       backlog.onRefused();
@@ -284,9 +296,25 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return sent;
   }
 
+  private long bytesMax(Outgoing frame, boolean hasBudget) {
+    long limit = limits.bufferBytesMax();
+    return switch (frame.urgency()) {
+      case PUBLICATION -> limit - limit / 4;
+      // A flood of large messages leaves room for the small ones of other senders.
+      case MESSAGE -> frame.payload().size() <= ByteBudget.SMALL_BYTES ? bytesMaxOfSmall() : limit;
+      case CONTROL -> limit;
+      case REPLY -> hasBudget ? Long.MAX_VALUE : limit - (buffer.bytes() - buffer.usedBytes());
+      case VITAL -> hasBudget ? Long.MAX_VALUE : 2 * limit;
+    };
+  }
+
+  private long bytesMaxOfSmall() {
+    return limits.bufferBytesMax() + limits.bufferBytesMax() / SMALL_RESERVE_DIVISOR;
+  }
+
   /** Queues a frame that may wait for the next one, or for {@link #flush}. */
   Sent sendWithNext(Feature feature, ByteString payload) {
-    return send(feature.number(), payload, 0, Urgency.VITAL, true);
+    return send(new Outgoing(feature.number(), payload, 0, Urgency.CONTROL), true);
   }
 
   /** Writes a small frame on this thread if it can, even in a burst. */
@@ -300,11 +328,6 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     if (buffer.bytes() > 0 && !direct.tryWrite(buffer)) {
       buffer.flush();
     }
-  }
-
-  /** Queues a frame only if a quarter of the buffer stays free. */
-  Sent sendLeavingRoom(Feature feature, ByteString payload) {
-    return send(feature, payload, -limits.bufferBytesMax() / 4, Urgency.MESSAGE);
   }
 
   void execute(Runnable task) {
@@ -373,7 +396,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
       return;
     }
     channel.config().setAutoRead(true);
-    buffer.add(LinkWire.encode(new Goodbye(reason)));
+    ByteString goodbye = LinkWire.encode(new Goodbye(reason));
+    var last = new Outgoing(Outgoing.ENCODED, goodbye, Outgoing.BEHIND_ALL, Urgency.VITAL);
+    var unusedSent = buffer.offer(last, Long.MAX_VALUE, false);
     buffer.close();
     boolean isEmpty = drain();
     var unused = channel.eventLoop().schedule(this::closeNow, LINGER_MILLIS, TimeUnit.MILLISECONDS);

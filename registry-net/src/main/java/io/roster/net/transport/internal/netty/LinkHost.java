@@ -8,6 +8,7 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Host;
 import io.roster.net.internal.EventLoopScheduler;
 import io.roster.net.options.LinkOptions;
+import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport.LinkListener;
 import io.roster.net.transport.internal.link.Link;
@@ -53,6 +54,7 @@ final class LinkHost {
   private final DefaultEventExecutor thread;
   private final NodeId self;
   private final Connector connector;
+  private final LinkTimes times;
   private final BiConsumer<NodeId, Data> receiver;
   private final Host<LinkInput, LinkEffect> host;
 
@@ -74,6 +76,7 @@ final class LinkHost {
     this.self = self;
     this.connector = connector;
     this.receiver = receiver;
+    times = options.times();
     var machine =
         new LinkMachine(self, options.limits().dataLanes(), options.times(), new SecureRandom());
     thread = new DefaultEventExecutor(Connector.threads("links", self.name().value()));
@@ -149,6 +152,10 @@ final class LinkHost {
         data -> receiver.accept(peer, data),
         () -> {},
         reason -> send(new LinkInput.Broken(link, reason)));
+    lane.whenStalled(
+        times.heartbeat(),
+        times.missedHeartbeatsMax() + 1,
+        () -> send(new LinkInput.Broken(link, "the peer has stopped reading")));
   }
 
   private void close(LinkEffect.Close close) {

@@ -8,6 +8,7 @@ import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
+import io.roster.net.transport.internal.netty.Outgoing.Urgency;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
@@ -159,7 +160,17 @@ public final class NettyClientDialer implements ClientDialer {
 
     @Override
     public Sent send(ByteString payload) {
-      return lane.send(Feature.CLIENT, payload, 0);
+      return send(payload, 0);
+    }
+
+    @Override
+    public Sent send(ByteString payload, long key) {
+      return lane.send(Feature.CLIENT, payload, key);
+    }
+
+    @Override
+    public Sent sendVital(ByteString payload) {
+      return lane.send(Feature.CLIENT.number(), payload, 0, Urgency.VITAL);
     }
 
     @Override

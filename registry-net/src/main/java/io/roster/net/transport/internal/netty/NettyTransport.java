@@ -17,7 +17,7 @@ import io.roster.net.transport.RefusalLog;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.link.LinkInput;
-import io.roster.net.transport.internal.netty.SendBacklog.Urgency;
+import io.roster.net.transport.internal.netty.Outgoing.Urgency;
 import io.roster.net.wire.ClusterFeature;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
@@ -47,9 +47,6 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   private static final int IO_THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
   private static final int HANDSHAKES_MAX = 1024;
-
-  /** Small messages may exceed the limit of a buffer by this part of it. */
-  private static final int SMALL_RESERVE_DIVISOR = 32;
 
   /** High, because all clients behind one address may reconnect together. */
   private static final int HANDSHAKES_PER_ADDRESS_MAX = 256;
@@ -244,22 +241,26 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
 
   @Override
   public Sent send(NodeName peer, Lane lane, Frame frame) {
+    var urgency = lane instanceof Lane.Control ? Urgency.CONTROL : Urgency.MESSAGE;
+    return send(links.open.get(peer), lane, frame.feature().number(), frame.payload(), urgency);
+  }
+
+  @Override
+  public Sent sendReply(NodeName peer, Lane lane, Frame frame) {
     var open = links.open.get(peer);
-    if (open == null) {
-      return new Sent.NotConnected();
-    }
-    if (lane instanceof Lane.Control) {
-      return open.connection(lane).send(frame.feature(), frame.payload(), 0, Urgency.VITAL);
-    }
-    // A flood of large messages leaves room for the small ones of other senders.
-    boolean isSmall = frame.payload().size() <= ByteBudget.SMALL_BYTES;
-    long reserve = isSmall ? options.limits().bufferBytesMax() / SMALL_RESERVE_DIVISOR : 0;
-    return open.connection(lane)
-        .send(
-            frame.feature(),
-            frame.payload(),
-            reserve,
-            isSmall ? Urgency.PREFERRED : Urgency.MESSAGE);
+    return send(open, lane, frame.feature().number(), frame.payload(), Urgency.REPLY);
+  }
+
+  private static Sent send(
+      LinkHost.@Nullable OpenLink open,
+      Lane lane,
+      int feature,
+      ByteString payload,
+      Urgency urgency) {
+    long key = lane instanceof Lane.Data data ? data.key() : 0;
+    return open == null
+        ? new Sent.NotConnected()
+        : open.connection(lane).send(feature, payload, key, urgency);
   }
 
   @Override
@@ -286,7 +287,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   @Override
   public double fill(NodeName peer, Lane lane) {
     var open = links.open.get(peer);
-    return open == null ? 0 : open.connection(lane).fill() / (1 + 1.0 / SMALL_RESERVE_DIVISOR);
+    return open == null ? 0 : open.connection(lane).fill();
   }
 
   @Override
@@ -295,8 +296,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     if (open == null) {
       return new Sent.NotConnected();
     }
-    long reserve = options.limits().bufferBytesMax();
-    var sent = open.connection(lane).send(frame.feature(), frame.payload(), reserve, Urgency.VITAL);
+    var sent = send(open, lane, frame.feature().number(), frame.payload(), Urgency.VITAL);
     if (sent instanceof Sent.Overloaded(long bytes)) {
       links.send(new LinkInput.Broken(open.link(), "send buffer full: " + bytes + " bytes"));
       return new Sent.NotConnected();
@@ -313,11 +313,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
 
   /** Sends a probe for sick nodes, or its reply, if there is a link. */
   public void sendHealth(NodeName peer, Lane lane, ByteString payload) {
-    var open = links.open.get(peer);
-    if (open != null) {
-      long reserve = options.limits().bufferBytesMax();
-      var unused = open.connection(lane).send(HEALTH_FEATURE, payload, reserve, Urgency.VITAL);
-    }
+    var unused = send(links.open.get(peer), lane, HEALTH_FEATURE, payload, Urgency.VITAL);
   }
 
   /** The bytes that the current link to {@code peer} has carried, in both directions. */
@@ -340,7 +336,8 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   public void sendEcho(NodeName peer, int lane, ByteString payload) {
     var open = links.open.get(peer);
     if (open != null && lane >= 0 && lane < open.lanes().size()) {
-      var unused = open.lanes().get(lane).send(ECHO_FEATURE, payload, 0, Urgency.PREFERRED);
+      var unused =
+          open.lanes().get(lane).send(ECHO_FEATURE, payload, Outgoing.BEHIND_ALL, Urgency.MESSAGE);
     }
   }
 

@@ -3,7 +3,6 @@ package io.roster.net.transport.internal.netty;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 
 /**
  * Draws the bytes of a {@link SendBuffer} from the node's budget, in steps, so that a connection
@@ -15,44 +14,48 @@ final class SendBacklog {
   /** Of the budget's limit: how far replies and small frames may overdraw it. */
   private static final double OVERDRAFT_MAX = 1.25;
 
-  /** So much can wait for a peer that reads promptly. */
-  private static final int PROMPT_BYTES = 256 << 10;
+  /** Above this share of the budget's limit, a flood of vital frames closes its connection. */
+  private static final double BREAK_SHARE = 1.5;
 
-  /** Closing a link with less would free too little. */
-  private static final int BREAK_BYTES = 8 << 20;
-
-  /** How long a frame is still accepted when the budget runs short. */
-  enum Urgency {
-    MESSAGE,
-    /** A reply to a client, or a small message that shares its lane with large ones. */
-    PREFERRED,
-    /** The link closes if it is refused. */
-    VITAL
-  }
+  /** Fewer vital bytes are no flood, and neither is a quarter of the budget. */
+  private static final int FLOOD_BYTES = 8 << 20;
 
   private final ByteBudget budget;
   private final Backlog backlog;
-  private final LongSupplier buffered;
+  private final SendBuffer buffer;
   private final AtomicBoolean isUpdating = new AtomicBoolean();
   private volatile long drawn;
 
-  SendBacklog(ByteBudget budget, String kind, String name, LongSupplier buffered) {
+  SendBacklog(ByteBudget budget, String kind, String name, SendBuffer buffer) {
     this.budget = budget;
-    this.buffered = buffered;
+    this.buffer = buffer;
     backlog = budget.open(kind, () -> name);
   }
 
-  boolean admits(int bytes, Urgency urgency) {
-    long waiting = buffered.getAsLong();
-    long more = waiting + bytes - drawn;
+  boolean admits(Outgoing frame) {
+    int bytes = frame.payload().size();
+    long more = buffer.bytes() + bytes - drawn;
     return more < STEP_BYTES
         || backlog.hasRoom(more)
-        || switch (urgency) {
-          case MESSAGE -> false;
-          case PREFERRED ->
-              waiting < PROMPT_BYTES ? !budget.isExhausted() : !budget.exceeds(OVERDRAFT_MAX);
-          case VITAL -> waiting < BREAK_BYTES || !budget.isExhausted();
+        || switch (frame.urgency()) {
+          case PUBLICATION -> false;
+          case MESSAGE -> bytes <= ByteBudget.SMALL_BYTES && mayOverdraw(frame);
+          case CONTROL -> buffer.bytes() < FLOOD_BYTES || !budget.isExhausted();
+          case REPLY -> mayOverdraw(frame);
+          case VITAL ->
+              buffer.vitalBytes() < Math.max(FLOOD_BYTES, budget.limitBytes() / 4)
+                  || !budget.exceeds(BREAK_SHARE);
         };
+  }
+
+  /** An idle connection may, and on a congested one a sender that has not caused the congestion. */
+  private boolean mayOverdraw(Outgoing frame) {
+    if (buffer.bytes() < SendBuffer.PROMPT_BYTES) {
+      return !budget.isExhausted();
+    }
+    int bytes = frame.payload().size();
+    return buffer.bytesOf(frame.key()) + bytes <= SendBuffer.PROMPT_BYTES
+        && !budget.exceeds(bytes <= ByteBudget.SMALL_BYTES ? OVERDRAFT_MAX : 1);
   }
 
   /** Whether it holds bytes that others need. */
@@ -83,7 +86,7 @@ final class SendBacklog {
   }
 
   private long due() {
-    return buffered.getAsLong() / STEP_BYTES * STEP_BYTES;
+    return buffer.bytes() / STEP_BYTES * STEP_BYTES;
   }
 
   void close() {

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.roster.net.transport.Sent;
+import io.roster.net.transport.internal.netty.Outgoing.Urgency;
 import io.roster.net.wire.LinkWire;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -17,7 +18,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The encoded frames that wait to be written to one connection. Thread-safe. */
+/**
+ * The frames that wait to be written to one connection. Thread-safe.
+ *
+ * <p>A frame is normally encoded at once, behind the others. While the connection is congested,
+ * replies and large frames first wait in a {@link FairQueue}, and so do later frames with their
+ * key.
+ */
 final class SendBuffer {
 
   /*
@@ -25,11 +32,11 @@ final class SendBuffer {
    * that parked for the lock could not run the virtual thread that gets it next.
    */
 
-  /** Larger payloads are queued without a copy. */
-  private static final int COPY_BYTES_MAX = 16 << 10;
-
   /** More would fill a packet anyway. */
   private static final int WAITING_BYTES_MAX = 1_400;
+
+  /** So much can wait for a peer that reads promptly. With more, the connection is congested. */
+  static final int PROMPT_BYTES = 256 << 10;
 
   private static final int CHUNK_BYTES_MIN = 256;
   private static final int CHUNK_BYTES_MAX = 64 << 10;
@@ -49,6 +56,18 @@ final class SendBuffer {
 
   /** Includes bytes that were taken but are not yet written. */
   private final AtomicLong bufferedBytes = new AtomicLong();
+
+  /** Null while it would be empty. */
+  private @Nullable FairQueue deferred;
+
+  /** How many bytes may leave {@link #deferred}. It gets half of all that is taken. */
+  private long deferredShare;
+
+  /** The replies in {@link #deferred}, which take no room from other frames. */
+  private final AtomicLong replyBytes = new AtomicLong();
+
+  /** How far the vital frames have outrun the connection. */
+  private final AtomicLong vitalBytes = new AtomicLong();
 
   /** Null on a client. */
   volatile @Nullable SendBacklog backlog;
@@ -71,23 +90,28 @@ final class SendBuffer {
   }
 
   /**
-   * Queues a data frame unless the buffer would exceed {@code bytesMax}. One that {@code mayWait}
-   * leaves the writer asleep until the next frame or {@link #flush}.
+   * Queues a data frame unless {@link #usedBytes} would exceed {@code bytesMax}. One that {@code
+   * mayWait} leaves the writer asleep until the next frame or {@link #flush}.
    */
-  Sent offer(int feature, ByteString payload, long bytesMax, boolean mayWait) {
+  Sent offer(Outgoing frame, long bytesMax, boolean mayWait) {
     boolean wakes;
     lock();
     try {
       if (closed) {
         return new Sent.NotConnected();
       }
-      if (bytes() + payload.size() > bytesMax) {
+      int payloadBytes = frame.payload().size();
+      if (usedBytes() + payloadBytes > bytesMax) {
         return new Sent.Overloaded(bytes());
       }
-      makeRoom(payload);
-      append(
-          LinkWire.dataHeader(feature, payload.size(), tail, size + FrameDecoder.LENGTH_BYTES),
-          payload);
+      if (frame.urgency() == Urgency.VITAL) {
+        vitalBytes.setRelease(vitalBytes() + payloadBytes);
+      }
+      if (mustDefer(frame)) {
+        defer(frame);
+      } else {
+        append(frame.feature(), frame.payload());
+      }
       wakes = (!mayWait || bytes() > WAITING_BYTES_MAX) && endIdle();
     } finally {
       unlock();
@@ -99,6 +123,24 @@ final class SendBuffer {
     return new Sent.Queued();
   }
 
+  private boolean mustDefer(Outgoing frame) {
+    return (deferred != null && deferred.holds(frame.key()))
+        || (bytes() > PROMPT_BYTES && (frame.isLarge() || frame.urgency() == Urgency.REPLY));
+  }
+
+  private void defer(Outgoing frame) {
+    deferred = deferred == null ? new FairQueue() : deferred;
+    deferred.add(frame);
+    countDeferred(frame, frame.heapBytes());
+  }
+
+  private void countDeferred(Outgoing frame, long bytes) {
+    bufferedBytes.setRelease(bytes() + bytes);
+    if (frame.urgency() == Urgency.REPLY) {
+      replyBytes.setRelease(replyBytes.get() + bytes);
+    }
+  }
+
   void flush() {
     lock();
     boolean wakes = size > 0 && endIdle();
@@ -108,15 +150,14 @@ final class SendBuffer {
     }
   }
 
-  /** Queues an encoded frame regardless of the limit. */
+  /** Queues an encoded frame regardless of the limit, ahead of the deferred ones. */
   void add(ByteString frame) {
     lock();
     try {
       if (closed) {
         return;
       }
-      makeRoom(frame);
-      append(size + FrameDecoder.LENGTH_BYTES, frame);
+      append(Outgoing.ENCODED, frame);
       isIdle = false;
     } finally {
       unlock();
@@ -125,7 +166,7 @@ final class SendBuffer {
   }
 
   private void makeRoom(ByteString payload) {
-    int needed = HEADER_BYTES_MAX + (payload.size() > COPY_BYTES_MAX ? 0 : payload.size());
+    int needed = HEADER_BYTES_MAX + (payload.size() > Outgoing.LARGE_BYTES ? 0 : payload.size());
     if (size + needed > CHUNK_BYTES_MAX) {
       chunks.add(Unpooled.wrappedBuffer(tail, 0, size));
       tail = new byte[CHUNK_BYTES_MAX];
@@ -135,11 +176,15 @@ final class SendBuffer {
     }
   }
 
-  /** Completes the frame whose header ends at {@code at}. */
-  private void append(int at, ByteString payload) {
+  private void append(int feature, ByteString payload) {
+    makeRoom(payload);
+    int at = size + FrameDecoder.LENGTH_BYTES;
+    if (feature != Outgoing.ENCODED) {
+      at = LinkWire.dataHeader(feature, payload.size(), tail, at);
+    }
     int frameBytes = at - size + payload.size();
     LENGTH.set(tail, size, frameBytes - FrameDecoder.LENGTH_BYTES);
-    if (payload.size() > COPY_BYTES_MAX) {
+    if (payload.size() > Outgoing.LARGE_BYTES) {
       chunks.add(
           Unpooled.wrappedBuffer(
               ByteBuffer.wrap(Arrays.copyOf(tail, at)), payload.asReadOnlyByteBuffer()));
@@ -162,15 +207,30 @@ final class SendBuffer {
   @Nullable ByteBuf take(ByteBufAllocator allocator) {
     lock();
     try {
+      appendDeferred();
       ByteBuf frames = chunks.poll();
       if (frames == null && size > 0) {
         frames = allocator.ioBuffer(size).writeBytes(tail, 0, size);
         size = 0;
       }
       isIdle = frames == null;
+      deferredShare += frames == null || deferred == null ? 0 : frames.readableBytes() / 2;
       return frames;
     } finally {
       unlock();
+    }
+  }
+
+  private void appendDeferred() {
+    if (deferred != null && chunks.isEmpty() && size == 0) {
+      deferredShare = CHUNK_BYTES_MAX;
+    }
+    while (deferred != null && deferredShare > 0) {
+      Outgoing frame = deferred.remove();
+      deferred = deferred.isEmpty() ? null : deferred;
+      deferredShare -= frame.heapBytes();
+      append(frame.feature(), frame.payload());
+      countDeferred(frame, -frame.heapBytes());
     }
   }
 
@@ -193,12 +253,32 @@ final class SendBuffer {
   void written(int bytes) {
     lock();
     bufferedBytes.setRelease(bytes() - bytes);
+    vitalBytes.setRelease(Math.max(0, vitalBytes() - bytes));
     unlock();
     updateBacklog();
   }
 
   long bytes() {
     return bufferedBytes.get();
+  }
+
+  /** What counts against the limit of the buffer. */
+  long usedBytes() {
+    return bytes() - replyBytes.get();
+  }
+
+  long vitalBytes() {
+    return vitalBytes.get();
+  }
+
+  /** The deferred bytes with this key. */
+  long bytesOf(long key) {
+    lock();
+    try {
+      return deferred == null ? 0 : deferred.bytesOf(key);
+    } finally {
+      unlock();
+    }
   }
 
   private void updateBacklog() {
@@ -225,6 +305,7 @@ final class SendBuffer {
     lock();
     closed = true;
     chunks.clear();
+    deferred = null;
     unlock();
     SendBacklog known = backlog;
     if (known != null) {

@@ -115,7 +115,60 @@ class ConnectionBudgetIT implements ClientPort.ClientListener {
   }
 
   @Test
-  void a_stalled_link_refuses_large_messages_but_neither_small_ones_nor_replies() throws Exception {
+  void replies_wait_while_the_budget_has_room_and_take_none_from_other_senders() throws Exception {
+    budget.setLimit(200 << 20);
+    try (var peer = LinkProbe.start("b", 1)) {
+      var reading = peer.stall(Feature.GROUPS);
+      node.connect(peer);
+      assertThat(node.next()).isEqualTo("up " + peer.id());
+      assertThat(peer.next()).isEqualTo("up " + node.id());
+      var to = peer.id().name();
+      var reply = new Frame(Feature.GROUPS, LARGE);
+      try {
+        while (node.transport.sendReply(to, Lane.data(1), reply) instanceof Sent.Queued) {
+          assertThat(budget.usedBytes()).isLessThan(budget.limitBytes());
+        }
+        assertThat(budget.usedBytes()).isGreaterThan(budget.limitBytes() / 2);
+        var exit = new Frame(Feature.SIGNALS, ByteString.copyFromUtf8("exit"));
+        assertThat(node.transport.sendOrBreak(to, Lane.data(1), exit)).isEqualTo(new Sent.Queued());
+        var other = new Frame(Feature.TOPICS, LARGE.substring(0, 100_000));
+        for (int key = 2; key < 10; key++) {
+          assertThat(node.transport.sendReply(to, Lane.data(key), other))
+              .isEqualTo(new Sent.Queued());
+          assertThat(node.send(peer, Lane.data(key), "exit")).isEqualTo(new Sent.Queued());
+        }
+      } finally {
+        reading.countDown();
+      }
+      for (int i = 0; i < 9; i++) {
+        assertThat(peer.next()).isEqualTo(node.id() + " says exit");
+      }
+      await().atMost(LONG).until(() -> budget.usedBytes() == 0);
+      assertThat(node.events).isEmpty();
+    }
+  }
+
+  @Test
+  void a_flood_of_signals_that_would_exhaust_the_memory_closes_the_link() throws Exception {
+    try (var peer = LinkProbe.start("b", 1)) {
+      var reading = peer.stall(Feature.GROUPS);
+      node.connect(peer);
+      assertThat(node.next()).isEqualTo("up " + peer.id());
+      var signal = new Frame(Feature.GROUPS, LARGE.substring(0, 1_000));
+      try {
+        while (node.transport.sendOrBreak(peer.id().name(), Lane.data(1), signal)
+            instanceof Sent.Queued) {
+          assertThat(budget.usedBytes()).isLessThan(16 << 20);
+        }
+      } finally {
+        reading.countDown();
+      }
+      assertThat(node.next()).isEqualTo("down " + peer.id());
+    }
+  }
+
+  @Test
+  void a_stalled_link_refuses_large_messages_but_neither_small_ones_nor_signals() throws Exception {
     try (var peer = LinkProbe.start("b", 1)) {
       var reading = peer.stall(Feature.GROUPS);
       node.connect(peer);

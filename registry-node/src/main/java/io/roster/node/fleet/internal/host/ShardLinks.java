@@ -102,6 +102,13 @@ public final class ShardLinks {
         : new Sent.NotConnected();
   }
 
+  /** Sends a cast back to its sender's node, if the budget has room for it. */
+  public Sent giveBack(NodeId to, ShardTraffic.Returned cast) {
+    return transport.isLinked(to)
+        ? transport.sendReply(to.name(), laneOf(cast.letter().shard()), frame(cast))
+        : new Sent.NotConnected();
+  }
+
   /** Sends a frame that is lost only with the link. */
   public Sent send(NodeId to, ShardTraffic traffic) {
     Lane lane =

@@ -293,7 +293,11 @@ public final class Envelopes {
             letter.type(),
             letter.call(),
             contents);
-    var _ = links.send(to, new ShardTraffic.Returned(back, wasHandled));
+    var returned = new ShardTraffic.Returned(back, wasHandled);
+    Sent sent = letter.call() == 0 ? links.giveBack(to, returned) : links.send(to, returned);
+    if (sent instanceof Sent.Overloaded(long bytes)) {
+      warn(letter.worker(), new CallFailure.Overloaded(null, bytes));
+    }
   }
 
   /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
