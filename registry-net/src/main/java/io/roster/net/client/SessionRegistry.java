@@ -1,6 +1,7 @@
 package io.roster.net.client;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.holder.HolderJournal;
@@ -12,6 +13,8 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,10 +71,17 @@ final class SessionRegistry implements ClusterRegistry {
 
   @Override
   public List<Pid> members(String group) {
-    var request = new RegistryRequest.Group(group);
-    return RegistryCalls.retry(
-            RegistryReply.Members.class, "list the group " + group, () -> calls.call(request))
-        .pids();
+    var members = new ArrayList<Pid>();
+    RegistryReply.Members part;
+    do {
+      var after = Optional.ofNullable(Iterables.getLast(members, null));
+      var request = new RegistryRequest.Group(group, true, after);
+      part =
+          RegistryCalls.retry(
+              RegistryReply.Members.class, "list the group " + group, () -> calls.call(request));
+      members.addAll(part.pids());
+    } while (part.hasMore());
+    return Collections.unmodifiableList(members);
   }
 
   @Override

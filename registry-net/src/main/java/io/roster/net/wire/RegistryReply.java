@@ -52,7 +52,7 @@ public sealed interface RegistryReply {
 
   record Found(Optional<Entry> entry) implements RegistryReply {}
 
-  record Members(List<Pid> pids) implements RegistryReply {}
+  record Members(List<Pid> pids, boolean hasMore) implements RegistryReply {}
 
   /**
    * The current state of some names of a watch.

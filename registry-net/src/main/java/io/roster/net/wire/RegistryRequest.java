@@ -2,9 +2,11 @@ package io.roster.net.wire;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.roster.core.identity.Pid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What a program outside the cluster asks of the registry. All but Open and the polls can be
@@ -44,8 +46,14 @@ public sealed interface RegistryRequest {
     }
   }
 
-  /** Lists a group of the default scope. Replies {@code Members}. */
-  record Group(String name) implements RegistryRequest {}
+  /**
+   * Lists a group of the default scope, in order. Replies {@code Members}. A client of version 9
+   * sends only the name, and a node of that version ignores the rest.
+   *
+   * @param takesParts whether the reply may end early, so that the client asks again
+   * @param after the last member of the previous part
+   */
+  record Group(String name, boolean takesParts, Optional<Pid> after) implements RegistryRequest {}
 
   /**
    * A lookup that sees every confirmed change. Replies {@code Found}. A node without voters replies

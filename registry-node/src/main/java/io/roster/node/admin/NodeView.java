@@ -66,8 +66,6 @@ public interface NodeView {
   /** Worker states that could not be merged after a split. */
   List<KeptStateRow> keptStates();
 
-  List<ProcessRow> processes(int limit);
-
   /** The owner of a global name, if it runs on this node. */
   Optional<ProcessRow> process(String name);
 

@@ -124,7 +124,7 @@ final class GroupHost implements Scheduler {
     system.requireHere(pid);
     what.group
         .map(it -> List.of(new GroupId(what.scope, it)))
-        .orElseGet(machine::keys)
+        .orElseGet(() -> machine.keys(what.scope))
         .forEach(this::removeExited);
     if (watched.add(what, pid) && !monitors.contains(what, pid)) {
       monitors.put(what, pid, new AtomicBoolean(true));

@@ -1,21 +1,32 @@
 package io.roster.node.groups;
 
-import com.google.common.collect.HashMultiset;
+import static com.google.common.collect.BoundType.OPEN;
+
 import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.SortedMultiset;
+import com.google.common.collect.TreeMultiset;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Machine;
+import io.roster.node.groups.internal.GroupSize;
 import io.roster.node.groups.wire.GroupChange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -35,9 +46,11 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
   private static final long FLUSH_INTERVAL_NANOS = 1_000_000;
 
   /** The heap of one node's part of a group, without the names, and of one member. */
-  private static final int GROUP_BYTES = 400;
+  private static final int GROUP_BYTES = 480;
 
   static final int MEMBER_BYTES = 120;
+
+  private static final Comparator<Pid> BY_SERIAL = Comparator.comparingLong(Pid::serial);
 
   record GroupId(ProcessName scope, ProcessName group) {}
 
@@ -63,7 +76,10 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
   private final Set<NodeId> peers = new HashSet<>();
 
   /** Contains no empty group and no node without members. */
-  private final Map<GroupId, Map<NodeId, Multiset<Pid>>> groups = new HashMap<>();
+  private final Map<GroupId, Map<NodeId, SortedMultiset<Pid>>> groups = new HashMap<>();
+
+  /** The names of {@link #groups} by scope. Only a group's first join and last leave change it. */
+  private final NavigableMap<String, NavigableSet<String>> sorted = new TreeMap<>();
 
   private List<Effect> effects = new ArrayList<>();
   private List<GroupChange> unsent = new ArrayList<>();
@@ -109,7 +125,10 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
   private void apply(NodeId node, GroupChange change) {
     var key = new GroupId(change.scope(), change.group());
     var group = groups.computeIfAbsent(key, _ -> new HashMap<>(2));
-    var members = group.computeIfAbsent(node, _ -> HashMultiset.create(1));
+    if (group.isEmpty()) {
+      sorted.computeIfAbsent(key.scope.value(), _ -> new TreeSet<>()).add(key.group.value());
+    }
+    var members = group.computeIfAbsent(node, _ -> TreeMultiset.create(BY_SERIAL));
     long before = bytes(key, members);
     var changed = new ArrayList<Pid>(change.pids().size());
     for (Pid pid : change.pids()) {
@@ -122,6 +141,9 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
     }
     if (group.isEmpty()) {
       groups.remove(key);
+      sorted.computeIfPresent(
+          key.scope.value(),
+          (_, names) -> names.remove(key.group.value()) && names.isEmpty() ? null : names);
     }
     if (!changed.isEmpty()) {
       var actual = new GroupChange(key.scope, key.group, change.isLeave(), changed);
@@ -186,14 +208,63 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
     return List.copyOf(groups.keySet());
   }
 
-  /** The groups with a member that is not known to have exited. */
-  List<GroupId> liveKeys() {
-    return keys().stream()
-        .filter(
-            key ->
-                groups.getOrDefault(key, Map.of()).values().stream()
-                    .anyMatch(it -> !it.stream().allMatch(hasExited)))
-        .toList();
+  List<GroupId> keys(ProcessName scope) {
+    return namesIn(scope).stream().map(it -> new GroupId(scope, new ProcessName(it))).toList();
+  }
+
+  private NavigableSet<String> namesIn(ProcessName scope) {
+    return sorted.getOrDefault(scope.value(), Collections.emptyNavigableSet());
+  }
+
+  /** The first scope with a {@linkplain #groupFrom live group} that is not below {@code first}. */
+  Optional<String> scopeFrom(String first) {
+    String scope = sorted.ceilingKey(first);
+    while (scope != null && groupFrom(new ProcessName(scope), "").isEmpty()) {
+      scope = sorted.higherKey(scope);
+    }
+    return Optional.ofNullable(scope);
+  }
+
+  /** The first group not below {@code first} with a member that is not known to have exited. */
+  Optional<String> groupFrom(ProcessName scope, String first) {
+    NavigableSet<String> names = namesIn(scope);
+    String group = names.ceiling(first);
+    while (group != null && !isLive(new GroupId(scope, new ProcessName(group)))) {
+      group = names.higher(group);
+    }
+    return Optional.ofNullable(group);
+  }
+
+  private boolean isLive(GroupId key) {
+    return Iterables.any(
+        Iterables.concat(groups.getOrDefault(key, Map.of()).values()), it -> !hasExited.test(it));
+  }
+
+  /** The counts include a member that has exited until its leave arrives. */
+  GroupSize size(GroupId key) {
+    int all = groups.getOrDefault(key, Map.of()).values().stream().mapToInt(Multiset::size).sum();
+    return new GroupSize(key.scope.value(), key.group.value(), all, of(key, self).size());
+  }
+
+  /** See {@link Groups#membersAfter}. */
+  List<Pid> membersAfter(GroupId key, Optional<Pid> after, int limit) {
+    var page = new ArrayList<Pid>();
+    for (var ofNode : new TreeMap<>(groups.getOrDefault(key, Map.of())).entrySet()) {
+      int order = after.map(it -> ofNode.getKey().compareTo(it.node())).orElse(1);
+      if (order < 0) {
+        continue;
+      }
+      SortedMultiset<Pid> all = ofNode.getValue();
+      for (var it : (order > 0 ? all : all.tailMultiset(after.orElseThrow(), OPEN)).entrySet()) {
+        if (page.size() >= limit) {
+          return page;
+        }
+        if (!hasExited.test(it.getElement())) {
+          page.addAll(Collections.nCopies(it.getCount(), it.getElement()));
+        }
+      }
+    }
+    return page;
   }
 
   /** How many times {@code pid} has joined. */
@@ -212,6 +283,7 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
   }
 
   private Multiset<Pid> of(GroupId key, NodeId node) {
-    return groups.getOrDefault(key, Map.of()).getOrDefault(node, ImmutableMultiset.of());
+    Multiset<Pid> members = groups.getOrDefault(key, Map.of()).get(node);
+    return members == null ? ImmutableMultiset.of() : members;
   }
 }

@@ -1,13 +1,18 @@
 package io.roster.node.groups;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Transport;
+import io.roster.node.common.internal.KeyRange;
 import io.roster.node.groups.GroupHost.Watched;
 import io.roster.node.groups.GroupMachine.GroupId;
+import io.roster.node.groups.internal.GroupSize;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,11 +58,7 @@ public final class Groups {
 
   /** The scopes that have members, sorted. */
   public List<String> scopes() {
-    return host.read(GroupMachine::liveKeys).stream()
-        .map(key -> key.scope().value())
-        .distinct()
-        .sorted()
-        .toList();
+    return ImmutableList.copyOf(scopes(KeyRange.ALL));
   }
 
   /**
@@ -86,7 +87,28 @@ public final class Groups {
 
   /** The groups that have members, sorted. */
   public List<String> groups() {
-    return names(host.read(GroupMachine::liveKeys));
+    return ImmutableList.copyOf(groups(KeyRange.ALL));
+  }
+
+  /**
+   * @hidden Internal: the groups in the range of {@code firstScope}, which may be empty, and then
+   *     those with its prefix in all later scopes.
+   */
+  public Iterator<GroupSize> sizesFrom(String firstScope, KeyRange range) {
+    var whole = new KeyRange(range.prefix(), "");
+    var later =
+        Iterators.concat(
+            Iterators.transform(
+                scopes(new KeyRange("", firstScope)), it -> scope(it).sizes(whole)));
+    return firstScope.isEmpty() ? later : Iterators.concat(scope(firstScope).sizes(range), later);
+  }
+
+  /**
+   * @hidden Internal: the next {@code limit} members in order, and the repeats of the last one.
+   */
+  public List<Pid> membersAfter(String group, Optional<Pid> after, int limit) {
+    GroupId key = key(group);
+    return host.read(table -> table.membersAfter(key, after, limit));
   }
 
   /**
@@ -104,7 +126,7 @@ public final class Groups {
     return host.monitor(
         new Watched(scope, Optional.empty()),
         pid,
-        table -> Maps.toMap(names(table.keys()), group -> table.members(key(group))));
+        table -> Maps.toMap(groups(), group -> table.members(key(group))));
   }
 
   /** Removes the monitor, and its events that {@code pid} has not yet received. */
@@ -117,12 +139,17 @@ public final class Groups {
     host.demonitor(new Watched(scope, Optional.empty()), pid);
   }
 
-  private List<String> names(List<GroupId> keys) {
-    return keys.stream()
-        .filter(key -> key.scope().equals(scope))
-        .map(key -> key.group().value())
-        .sorted()
-        .toList();
+  private Iterator<String> scopes(KeyRange range) {
+    return range.in(first -> host.read(table -> table.scopeFrom(first)));
+  }
+
+  private Iterator<String> groups(KeyRange range) {
+    return range.in(first -> host.read(table -> table.groupFrom(scope, first)));
+  }
+
+  private Iterator<GroupSize> sizes(KeyRange range) {
+    var sizes = Iterators.transform(groups(range), it -> host.read(table -> table.size(key(it))));
+    return Iterators.filter(sizes, it -> it.members() > 0);
   }
 
   private GroupId key(String group) {

@@ -2,6 +2,7 @@ package io.roster.node.groups;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterators;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -9,6 +10,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.registry.DuplicateRegistry;
+import io.roster.core.registry.RegistryListener;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
@@ -22,13 +24,19 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.ClientMessage.Result.Published;
 import io.roster.net.wire.WireException;
+import io.roster.node.common.internal.KeyRange;
 import io.roster.node.groups.internal.PublicationTap;
+import io.roster.node.groups.internal.TopicSize;
 import io.roster.node.groups.wire.Publication;
 import io.roster.worker.TopicSubscription;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +65,9 @@ public final class Topics {
   private final DuplicateRegistry<String, Boolean> subscribers;
   private final TopicListeners listeners;
 
+  /** The topics with subscribers. Publishing does not use it. */
+  private final NavigableSet<String> sorted = new ConcurrentSkipListSet<>();
+
   private Topics(ProcessSystem system, Transport transport, MessageTypes types) {
     this.system = system;
     this.transport = transport;
@@ -68,7 +79,19 @@ public final class Topics {
 
   public static Topics start(ProcessSystem system, Transport transport, MessageTypes types) {
     var topics = new Topics(system, transport, types);
+    topics.listeners.onChange(topics::index);
+    topics.subscribers.listen(
+        new RegistryListener<>() {
+          @Override
+          public void registered(String topic, Pid pid, Boolean value) {
+            topics.index(topic);
+          }
 
+          @Override
+          public void unregistered(String topic, Pid pid) {
+            topics.index(topic);
+          }
+        });
     transport.onFrames(Feature.TOPICS, topics::receive);
     return topics;
   }
@@ -100,11 +123,30 @@ public final class Topics {
   /** How many processes, callbacks and clients of this node subscribe to each topic. */
   public SortedMap<String, Integer> subscriptions() {
     var counts = new TreeMap<String, Integer>();
-    subscribers
-        .select((_, _) -> true)
-        .forEach(match -> counts.computeIfAbsent(match.key(), subscribers::count));
-    listeners.counts().forEach((topic, count) -> counts.merge(topic, count, Integer::sum));
+    subscriptions(KeyRange.ALL).forEachRemaining(it -> counts.put(it.topic(), it.subscribers()));
     return counts;
+  }
+
+  /**
+   * @hidden Internal: reads the live table, in order.
+   */
+  public Iterator<TopicSize> subscriptions(KeyRange range) {
+    Iterator<String> topics = range.in(first -> Optional.ofNullable(sorted.ceiling(first)));
+    return Iterators.filter(
+        Iterators.transform(topics, it -> new TopicSize(it, count(it))),
+        it -> it.subscribers() > 0);
+  }
+
+  private int count(String topic) {
+    return subscribers.count(topic) + listeners.counts().getOrDefault(topic, 0);
+  }
+
+  /** Checks again after a change, because another thread may have changed the count meanwhile. */
+  private void index(String topic) {
+    boolean hasChanged = true;
+    while (hasChanged) {
+      hasChanged = count(topic) > 0 ? sorted.add(topic) : sorted.remove(topic);
+    }
   }
 
   /** Sends {@code message} to all subscribers. */

@@ -85,9 +85,4 @@ final class FixedNodeView implements NodeView {
   public List<KeptStateRow> keptStates() {
     return List.of();
   }
-
-  @Override
-  public List<ProcessRow> processes(int limit) {
-    return List.of();
-  }
 }

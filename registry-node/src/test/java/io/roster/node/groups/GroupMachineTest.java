@@ -14,11 +14,15 @@ import io.roster.net.wire.WireException;
 import io.roster.node.groups.GroupMachine.GroupId;
 import io.roster.node.groups.wire.GroupChange;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -128,6 +132,51 @@ class GroupMachineTest {
 
     assertThat(one.frames(other.id)).hasSize(3);
     assertAgreement(List.of(one, other), "large");
+  }
+
+  @Test
+  void all_pages_of_a_group_visit_each_member_once() {
+    var visits = new AtomicInteger();
+    var machine = new GroupMachine(new SimNode(0).id, _ -> visits.incrementAndGet() < 0);
+    GroupId group = GROUPS.getFirst();
+    var all = new ArrayList<Pid>();
+    for (int node = 3; node > 0; node--) {
+      NodeId id = new SimNode(node).id;
+      List<Pid> pids = IntStream.range(0, 500).mapToObj(it -> new Pid(id, 500 - it)).toList();
+      var join = new GroupChange(group.scope(), group.group(), false, pids);
+      machine.handle(new GroupMachine.Received(id, List.of(join, join)), 0);
+      all.addAll(pids);
+      all.addAll(pids);
+    }
+    visits.set(0);
+
+    var listed = new ArrayList<Pid>(machine.membersAfter(group, Optional.empty(), 7));
+    for (int size = 0; size < listed.size(); ) {
+      size = listed.size();
+      listed.addAll(machine.membersAfter(group, Optional.of(listed.getLast()), 7));
+    }
+
+    assertThat(listed).isEqualTo(all.stream().sorted().toList());
+    assertThat(visits).hasValue(1_500);
+  }
+
+  @Test
+  void the_next_group_is_found_without_visiting_the_others_and_is_never_one_of_exited_members() {
+    var visited = new ArrayList<Long>();
+    NodeId self = new SimNode(0).id;
+    var exited = new HashSet<Long>();
+    var machine =
+        new GroupMachine(self, it -> visited.add(it.serial()) && exited.contains(it.serial()));
+    for (int i = 1_000; i < 2_000; i++) {
+      var key = new GroupId(new ProcessName("s" + i / 10), new ProcessName("g" + i));
+      machine.handle(new GroupMachine.Local(key, new Pid(self, i), false), 0);
+    }
+    exited.add(1_505L);
+    visited.clear();
+
+    assertThat(machine.scopeFrom("s15")).hasValue("s150");
+    assertThat(machine.groupFrom(new ProcessName("s150"), "g1505")).hasValue("g1506");
+    assertThat(visited).containsExactly(1_500L, 1_505L, 1_506L);
   }
 
   private static void assertAgreement(List<SimNode> nodes, String run) throws WireException {

@@ -61,7 +61,7 @@ class OutsideLookupsTest {
         List.of(
             () -> a.name("svc"),
             () -> a.names("", NameDirectory.ALL, "", 1),
-            () -> a.members("group"));
+            () -> a.groups.all("group"));
     questions.forEach(
         it -> assertThatExceptionOfType(CannotKnowException.class).isThrownBy(it::run));
     assertThat(a.whereis(new ProcessName("svc"), Duration.ofSeconds(5))).isCompletedExceptionally();
@@ -113,7 +113,7 @@ class OutsideLookupsTest {
 
       assertThat(on("a").names("o", NameDirectory.ALL, "", 9)).hasSize(1);
       assertThat(on("a").name("free")).isEmpty();
-      assertThat(on("a").members("group")).isEmpty();
+      assertThat(on("a").groups.all("group")).isEmpty();
       await()
           .atMost(TIMEOUT)
           .until(
@@ -133,7 +133,7 @@ class OutsideLookupsTest {
     var b = cluster.node("b");
     var id = b.system().node();
     b.groups().join("group", b.system().spawn(self -> self.receive()));
-    await().atMost(TIMEOUT).until(() -> on("a").members("group").size() == 1);
+    await().atMost(TIMEOUT).until(() -> on("a").groups.all("group").size() == 1);
     var a = cluster.node("a");
     NameDirectory directory = on("a");
     var quorum = Tenure.of(a.system());
@@ -141,7 +141,7 @@ class OutsideLookupsTest {
 
     var kill = CompletableFuture.runAsync(() -> cluster.kill("b"));
     await().atMost(TIMEOUT).until(() -> !a.names().hasClaimsOf(id));
-    await().atMost(TIMEOUT).ignoreExceptions().until(() -> directory.members("group").isEmpty());
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> directory.groups.all("group").isEmpty());
 
     assertThat(quorum.mayHold(id)).isFalse();
     kill.join();

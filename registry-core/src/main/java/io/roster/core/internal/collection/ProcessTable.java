@@ -5,11 +5,13 @@ import io.roster.core.identity.Pid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Allocates the pids of one node and maps their serials to processes. Thread-safe. */
@@ -28,6 +30,12 @@ public final class ProcessTable<P> {
   private final NodeId node;
   private final int sizeMax;
   private final ConcurrentHashMap<Long, Page<P>> pages = new ConcurrentHashMap<>();
+
+  /**
+   * The same as {@link #pages}, in order. A spawn or an exit changes it only once for each page.
+   */
+  private final ConcurrentSkipListMap<Long, Page<P>> sorted = new ConcurrentSkipListMap<>();
+
   private final AtomicLong serials = new AtomicLong();
   private final LongAdder removed = new LongAdder();
 
@@ -87,7 +95,7 @@ public final class ProcessTable<P> {
   private Page<P> page(long number) {
     Page<P> page = recent.get(recentIndex(number));
     if (page == null || page.number != number) {
-      page = pages.computeIfAbsent(number, Page::new);
+      page = pages.computeIfAbsent(number, key -> sorted.computeIfAbsent(key, Page::new));
       recent.set(recentIndex(number), page);
     }
     return page;
@@ -100,6 +108,7 @@ public final class ProcessTable<P> {
       removed.increment();
       if (page.remaining.decrementAndGet() == 0) {
         pages.remove(page.number, page);
+        sorted.remove(page.number, page);
         recent.compareAndSet(recentIndex(page.number), page, null);
       }
     }
@@ -132,6 +141,24 @@ public final class ProcessTable<P> {
 
   public void forEach(Consumer<P> action) {
     pages.values().forEach(page -> page.forEach(action));
+  }
+
+  /** Up to {@code limit} of the wanted processes whose serial is above {@code serial}, in order. */
+  public List<P> after(long serial, int limit, Predicate<P> isWanted) {
+    var found = new ArrayList<P>();
+    for (Page<P> page : sorted.tailMap(serial >> PAGE_BITS).values()) {
+      int first = page.number == serial >> PAGE_BITS ? slot(serial) + 1 : 0;
+      for (int i = first; i < PAGE_LENGTH; i++) {
+        if (found.size() == limit) {
+          return found;
+        }
+        P process = page.slots.get(i);
+        if (process != null && isWanted.test(process)) {
+          found.add(process);
+        }
+      }
+    }
+    return found;
   }
 
   /** Includes processes that are starting or exiting. */

@@ -394,21 +394,14 @@ public final class ProcessRuntime implements ProcessSystem {
 
   @Override
   public List<Pid> processes() {
-    return processes.all().stream()
-        .filter(ProcessCell::isAlive)
-        .map(ProcessCell::pid)
-        .sorted()
-        .toList();
+    return processesAfter(0, Integer.MAX_VALUE);
   }
 
-  /** Visits the live processes in any order, without copying them. */
-  public void forEachProcess(Consumer<Pid> action) {
-    processes.forEach(
-        cell -> {
-          if (cell.isAlive()) {
-            action.accept(cell.pid());
-          }
-        });
+  /** Up to {@code limit} live processes with a higher serial, in order. */
+  public List<Pid> processesAfter(long serial, int limit) {
+    return processes.after(serial, limit, ProcessCell::isAlive).stream()
+        .map(ProcessCell::pid)
+        .toList();
   }
 
   @Override

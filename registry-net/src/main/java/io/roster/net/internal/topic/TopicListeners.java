@@ -47,6 +47,7 @@ public final class TopicListeners implements AutoCloseable {
   private final Map<String, Set<Listener>> byTopic = new ConcurrentHashMap<>();
 
   private final LogLimit warnings = LogLimit.everySeconds(10);
+  private volatile Consumer<String> onChange = topic -> {};
   private volatile boolean isClosed;
 
   private TopicListeners(ProcessSystem system, ByteBudget budget) {
@@ -83,11 +84,13 @@ public final class TopicListeners implements AutoCloseable {
           all.add(listener);
           return all;
         });
+    onChange.accept(topic);
   }
 
   public void remove(String topic, Listener listener) {
     byTopic.computeIfPresent(
         topic, (key, all) -> all.remove(listener) && all.isEmpty() ? null : all);
+    onChange.accept(topic);
   }
 
   public boolean has(String topic) {
@@ -97,6 +100,12 @@ public final class TopicListeners implements AutoCloseable {
   /** A view of the number of listeners of each topic. */
   public Map<String, Integer> counts() {
     return Maps.transformValues(byTopic, Set::size);
+  }
+
+  /** {@code only} gets each topic that has listeners now, and then each whose listeners change. */
+  public void onChange(Consumer<String> only) {
+    onChange = only;
+    byTopic.keySet().forEach(only);
   }
 
   public void publish(Published publication) {

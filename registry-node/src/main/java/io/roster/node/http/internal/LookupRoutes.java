@@ -8,6 +8,7 @@ import com.google.common.collect.Lists;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.budget.Backlog;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.http.internal.HttpFailure.Code;
 import io.roster.node.http.internal.HttpToken.Verb;
@@ -41,7 +42,11 @@ record LookupRoutes(NameDirectory directory, LeaseDirectory leases, HttpTokens t
 
   private record Page(List<Name> names, @Nullable String next) {}
 
-  private record Member(String pid, String node) {}
+  private record Member(String pid, String node) {
+    static Member of(Pid pid) {
+      return new Member(pid.toString(), pid.nodeName().value());
+    }
+  }
 
   List<HttpRoute> routes() {
     var find = List.of(Verb.FIND);
@@ -93,13 +98,31 @@ record LookupRoutes(NameDirectory directory, LeaseDirectory leases, HttpTokens t
         entry.metadata());
   }
 
+  /** A large group is written in parts, so a slow reader holds only the references to its pids. */
   private void group(PortRequest request) throws IOException {
-    List<Pid> pids = directory.members(request.allowed(request.segment("group")).value());
-    request.respond(
-        200,
-        Map.of(
-            "members",
-            Lists.transform(pids, pid -> new Member(pid.toString(), pid.nodeName().value()))));
+    List<Pid> pids = directory.groups.all(request.allowed(request.segment("group")).value());
+    if (pids.size() <= PAGE_MAX) {
+      request.respond(200, Map.of("members", Lists.transform(pids, Member::of)));
+      return;
+    }
+    Backlog backlog = request.backlogs().get();
+    long bytes = (long) Long.BYTES * pids.size();
+    if (!backlog.tryAdd(bytes)) {
+      throw Code.OVERLOADED.because("the node has no room for the list of members");
+    }
+    try {
+      String before = "{\"members\":[";
+      for (List<Pid> part : Lists.partition(pids, PAGE_MAX)) {
+        String array =
+            directory.groups.inTurn(
+                () -> PortRequest.JSON.toJson(Lists.transform(part, Member::of)));
+        request.write(before + array.substring(1, array.length() - 1));
+        before = ",";
+      }
+      request.write("]}\n");
+    } finally {
+      backlog.release(bytes);
+    }
   }
 
   static String prefix(PortRequest request) {

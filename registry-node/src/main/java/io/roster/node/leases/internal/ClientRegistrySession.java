@@ -29,6 +29,7 @@ public final class ClientRegistrySession implements RegistrySession {
   private final String address;
   private final BooleanSupplier isSilent;
   private final ClientWatches watches;
+  private final GroupMembers.OfClient groups;
   private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
   /** {@code ownable} has the prefixes of the names and locks that clients may own, or "*". */
@@ -41,6 +42,7 @@ public final class ClientRegistrySession implements RegistrySession {
     this.isSilent = isSilent;
     this.address = address;
     watches = new ClientWatches(registry.directory(), timers);
+    groups = registry.directory().groups.new OfClient();
     this.registry = registry;
     this.ownable = ownable;
   }
@@ -49,16 +51,22 @@ public final class ClientRegistrySession implements RegistrySession {
   public void serve(ByteString request, Consumer<ByteString> respond) {
     Consumer<RegistryReply> reply = it -> respond.accept(RegistryWire.REPLIES.encode(it));
     try {
-      dispatch(RegistryWire.REQUESTS.decode(request), reply);
+      dispatch(RegistryWire.REQUESTS.decode(request), reply, respond);
     } catch (WireException | IllegalArgumentException e) {
       reply.accept(new Failed(Problem.INVALID, String.valueOf(e.getMessage())));
     }
   }
 
-  private void dispatch(RegistryRequest request, Consumer<RegistryReply> reply) {
+  private void dispatch(
+      RegistryRequest request, Consumer<RegistryReply> reply, Consumer<ByteString> respond) {
     switch (request) {
-      case RegistryRequest.Group(String name) ->
-          answer(registry.directory().membersAsync(name), RegistryReply.Members::new, reply);
+      case RegistryRequest.Group group -> {
+        var _ =
+            groups
+                .list(group)
+                .exceptionally(e -> RegistryWire.REPLIES.encode(failureOf(e)))
+                .thenAccept(respond);
+      }
       case RegistryRequest.FindCurrent(String name) ->
           answer(registry.directory().currentNameAsync(name), RegistryReply.Found::new, reply);
       case RegistryRequest.Poll poll -> watches.poll(poll, reply);
@@ -120,6 +128,7 @@ public final class ClientRegistrySession implements RegistrySession {
   @Override
   public void close() {
     watches.close();
+    groups.close();
     cancellations.forEach(Runnable::run);
   }
 }

@@ -22,7 +22,6 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.common.internal.Inline;
-import io.roster.node.groups.Groups;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
@@ -41,7 +40,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -85,12 +83,13 @@ public final class NameDirectory {
   /** The watches of Java clients that wait for a {@link #catchUp}. */
   final Allowance earlyWatches;
 
+  public final GroupMembers groups;
+
   private final NodeId self;
   private final Ticker clock;
   private final ByteBudget budget;
   private final Membership membership;
   private final GlobalNames names;
-  private final Groups groups;
   private final Allowance watches;
   private final Allowance waiting;
   private final Certainty certainty;
@@ -101,9 +100,7 @@ public final class NameDirectory {
   private final AtomicLong startedWatches = new AtomicLong();
   private final Map<NameFeed, Subscribed> feeds = new ConcurrentHashMap<>();
 
-  /** Large snapshots get half of the cores, so that a crowd of them delays no renewal. */
-  private final Semaphore snapshotTurns =
-      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+  private final ListTurns turns = new ListTurns(ListTurns.OF_NODE);
 
   /** After this, a member whose names are missing is sick or new, and delays no first list. */
   private final AtomicLong syncEndNanos = new AtomicLong(Long.MAX_VALUE);
@@ -120,7 +117,6 @@ public final class NameDirectory {
     budget = ports.budget();
     membership = ports.membership();
     names = ports.names();
-    groups = ports.groups();
     engine = ports.nameEngine();
     replica = ports.table().replica();
     search = OwnerSearch.of(ports.system());
@@ -132,6 +128,7 @@ public final class NameDirectory {
     certainty =
         new Certainty(
             ports.system(), membership, replica, clock, () -> endWatches(Certainty.NO_QUORUM));
+    groups = new GroupMembers(ports.groups(), certainty, turns, budget);
     membership.subscribe(
         event -> {
           Member member = event.member();
@@ -292,25 +289,10 @@ public final class NameDirectory {
     if (!hasSynced || replica.table.hasHidden() || !certainty.isCertain(isDoubted)) {
       return Optional.empty();
     }
-    var entries = new ArrayList<RegistryReply.Entry>();
     Iterator<Claim> claims = claims(RegistryInput.prefix(prefix), "");
-    NameFeed.take(claims, NameFeed.SMALL_BYTES, entries);
+    List<RegistryReply.Entry> entries = NameFeed.take(claims, NameFeed.SMALL_BYTES);
     boolean isWhole = !claims.hasNext() && certainty.isCertain(isDoubted) && !isLeaving;
     return isWhole ? Optional.of(entries) : Optional.empty();
-  }
-
-  /** The members of a group of the default scope, sorted. May block. */
-  public List<Pid> members(String group) {
-    return certainty.read(membersOf(group), () -> certainty.doubtsGroup(group));
-  }
-
-  CompletableFuture<List<Pid>> membersAsync(String group) {
-    return readAsync(membersOf(group), () -> certainty.doubtsGroup(group));
-  }
-
-  private Supplier<List<Pid>> membersOf(String group) {
-    String checked = RegistryInput.name(group).value();
-    return () -> groups.members(checked).stream().sorted().toList();
   }
 
   private <T> CompletableFuture<T> readAsync(Supplier<T> table, BooleanSupplier isDoubted) {
@@ -373,7 +355,7 @@ public final class NameDirectory {
             names,
             certainty,
             new NameFeed.Snapshot(() -> claims(prefixes, ""), doubtOf(prefixes, "")),
-            snapshotTurns,
+            turns,
             this::unsubscribe);
     synchronized (feed) { // an event can end the feed, which must find its subscription
       watches.take(bytes).ifPresentOrElse(feed::end, () -> subscribe(feed, prefixes, bytes));

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -51,7 +50,7 @@ public final class NameFeed implements AutoCloseable {
   private final Supplier<Iterator<Claim>> snapshot;
   private final Consumer<NameFeed> onEnd;
   private final Allowance room;
-  private final Semaphore turns;
+  private final ListTurns turns;
 
   // Guarded by this.
   private final SequencedSet<String> changed = new LinkedHashSet<>();
@@ -70,7 +69,7 @@ public final class NameFeed implements AutoCloseable {
       GlobalNames names,
       Certainty certainty,
       Snapshot snapshot,
-      Semaphore turns,
+      ListTurns turns,
       Consumer<NameFeed> onEnd) {
     this.turns = turns;
     this.names = names;
@@ -193,27 +192,23 @@ public final class NameFeed implements AutoCloseable {
   }
 
   private Changes readSnapshot() {
-    var entries = new ArrayList<RegistryReply.Entry>();
     Iterator<Claim> claims = snapshot.get();
-    take(claims, SMALL_BYTES, entries);
+    var entries = new ArrayList<>(take(claims, SMALL_BYTES));
     if (claims.hasNext()) {
-      turns.acquireUninterruptibly();
-      try {
-        take(claims, PART_BYTES - SMALL_BYTES, entries);
-      } finally {
-        turns.release();
-      }
+      entries.addAll(turns.take(() -> take(claims, PART_BYTES - SMALL_BYTES)));
     }
     isSynced = !claims.hasNext();
     return new Changes(entries, List.of(), isSynced);
   }
 
-  static void take(Iterator<Claim> claims, int bytesMax, List<RegistryReply.Entry> into) {
+  static List<RegistryReply.Entry> take(Iterator<Claim> claims, int bytesMax) {
+    var entries = new ArrayList<RegistryReply.Entry>();
     for (int bytes = 0; bytes < bytesMax && claims.hasNext(); ) {
       Claim claim = claims.next();
-      into.add(entry(claim));
+      entries.add(entry(claim));
       bytes += LeasedName.bytes(claim.name().value(), claim.metadata());
     }
+    return entries;
   }
 
   private Changes readChanges(int bytesMax) {

@@ -21,6 +21,7 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.raftregistry.internal.format.RegistryChange;
@@ -91,6 +92,11 @@ public final class RaftRegistry implements NameEngine {
             parts, shown, members, names.contests::nextQuestion, this::reviewReadiness);
     exits = new ExitNotices(parts, shown);
     lapsed = new LapsedLeases(parts, shown);
+  }
+
+  /** Those of a lease do not count. Call it on the names thread. */
+  public NameSet namesOf(Pid process) {
+    return parts.data().namesOf(process).orElseGet(NameSet::new);
   }
 
   /** The table has the names of the default mode, and lookups must not miss them for a moment. */

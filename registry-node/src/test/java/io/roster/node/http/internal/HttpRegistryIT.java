@@ -16,6 +16,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.signal.ExitReason;
 import io.roster.junit.internal.TemporaryDisk;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.tls.CertificateAuthority;
@@ -226,6 +227,20 @@ class HttpRegistryIT {
     }
     holder.send("PUT /v1/names/$lock%2Fbad").isRefusal(403, "forbidden");
     user.send("GET /v1/names/bad").isRefusal(404, "no_such_name");
+  }
+
+  @Test
+  void a_large_group_is_listed_whole_and_in_order() throws Exception {
+    List<Pid> pids =
+        Stream.generate(() -> node.system().spawn(self -> self.receive(Void.class)))
+            .limit(2_100)
+            .toList();
+    pids.reversed().forEach(it -> node.groups().join("large", it));
+
+    assertThat(user.send("GET /v1/groups/large").get("members").getAsJsonArray())
+        .map(it -> it.getAsJsonObject().get("pid").getAsString())
+        .isEqualTo(pids.stream().map(Pid::toString).toList());
+    pids.forEach(it -> node.system().exit(it, ExitReason.killed()));
   }
 
   @Test

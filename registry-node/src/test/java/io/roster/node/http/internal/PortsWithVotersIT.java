@@ -25,6 +25,14 @@ class PortsWithVotersIT {
   }
 
   @Nested
+  class ListsWithVoters extends AdminListsIT {
+    @Override
+    NodeMode mode() {
+      return NodeMode.VOTERS;
+    }
+  }
+
+  @Nested
   class AdminWithVoters extends LeaseAdminIT {
     @Override
     NodeMode mode() {

@@ -1,9 +1,6 @@
 package io.roster.node.admin.internal.health;
 
-import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
 import io.roster.core.identity.NodeName;
@@ -32,7 +29,6 @@ import io.roster.node.names.claim.Claim;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -171,24 +167,13 @@ public record LiveView(
     return parts.fleet().admin().keptStates().list().stream().map(LiveView::row).toList();
   }
 
-  @Override
-  public List<ProcessRow> processes(int limit) {
-    return processes(parts.system().processes().stream().limit(limit).toList());
-  }
-
   /** Leaves out those that have exited. */
   public List<ProcessRow> processes(List<Pid> pids) {
     var system = parts.system();
-    var wanted = new HashSet<>(pids);
-    var global =
-        parts
-            .names()
-            .streamClaims()
-            .filter(claim -> wanted.contains(claim.owner()))
-            .collect(groupingBy(Claim::owner, mapping(Claim::name, toList())));
+    var global = new OwnedNames(parts.services()).of(pids);
     return pids.stream()
         .flatMap(pid -> system.info(pid).stream())
-        .map(info -> row(info, global.getOrDefault(info.pid(), List.of())))
+        .map(info -> row(info, global.get(info.pid())))
         .toList();
   }
 

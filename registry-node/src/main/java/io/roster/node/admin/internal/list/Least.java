@@ -8,12 +8,12 @@ import java.util.PriorityQueue;
  * Keeps the smallest of the added items. Guava's collector allocates for the whole limit at once,
  * and a request chooses the limit. Not thread-safe.
  */
-public final class Least<T> {
+final class Least<T> {
   private final int limit;
   private final Comparator<T> order;
   private final PriorityQueue<T> largestFirst;
 
-  public Least(int limit, Comparator<T> order) {
+  Least(int limit, Comparator<T> order) {
     this.limit = limit;
     this.order = order;
     largestFirst = new PriorityQueue<>(order.reversed());
@@ -24,7 +24,7 @@ public final class Least<T> {
     return largestFirst.size() < limit || order.compare(item, largestFirst.element()) < 0;
   }
 
-  public void add(T item) {
+  void add(T item) {
     if (accepts(item)) {
       if (largestFirst.size() == limit) {
         largestFirst.remove();
@@ -33,7 +33,7 @@ public final class Least<T> {
     }
   }
 
-  public List<T> sorted() {
+  List<T> sorted() {
     return largestFirst.stream().sorted(order).toList();
   }
 }

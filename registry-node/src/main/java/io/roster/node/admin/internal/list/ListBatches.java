@@ -20,7 +20,11 @@ import java.util.function.Function;
 public record ListBatches<T>(
     BiFunction<String, Integer, List<T>> read, Function<T, String> key, int sizeMax) {
 
-  public Iterator<List<T>> after(String start, int limit) {
+  public Iterator<T> after(String start, int limit) {
+    return Iterators.concat(Iterators.transform(batches(start, limit), List::iterator));
+  }
+
+  private Iterator<List<T>> batches(String start, int limit) {
     return new AbstractIterator<>() {
       private String after = start;
       private int size = Math.min(limit + 1, sizeMax);
@@ -45,9 +49,7 @@ public record ListBatches<T>(
   public Iterator<T> inRange(ListQuery query) {
     String prefix = query.prefix();
     String start = compare(query.after(), before(prefix)) > 0 ? query.after() : before(prefix);
-    Iterator<T> items =
-        Iterators.concat(Iterators.transform(after(start, query.limit()), List::iterator));
-    return Streams.stream(items)
+    return Streams.stream(after(start, query.limit()))
         .takeWhile(it -> key.apply(it).startsWith(prefix) || compare(key.apply(it), prefix) < 0)
         .iterator();
   }

@@ -7,12 +7,18 @@ import com.google.common.collect.Maps;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.node.admin.AdminRoutes.Request;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The query parameters that every list accepts. Empty text selects all rows.
@@ -28,6 +34,7 @@ public record ListQuery(
   public static final int LIMIT_DEFAULT = 1_000;
   public static final int NO_LIMIT = Integer.MAX_VALUE - 1;
 
+  private static final Pattern PID = Pattern.compile("<(.+)#(\\d{1,19})\\.(\\d{1,18})>");
   private static final String WHERE = "where.";
   private static final List<String> NAMES = List.of("after", "limit", "prefix", "filter");
 
@@ -65,6 +72,17 @@ public record ListQuery(
     String name = request.optional(parameter, "");
     checkArgument(name.indexOf(0) < 0, "expected a name in %s, got: a NUL character", parameter);
     return name;
+  }
+
+  /** Reads the {@code after} of a list of processes. */
+  public static Optional<Pid> pidOf(String after) {
+    if (after.isEmpty()) {
+      return Optional.empty();
+    }
+    Matcher parts = PID.matcher(after);
+    checkArgument(parts.matches(), "expected a pid in after, got: %s", after);
+    var node = new NodeId(new NodeName(parts.group(1)), Long.parseLong(parts.group(2)));
+    return Optional.of(new Pid(node, Long.parseLong(parts.group(3))));
   }
 
   boolean readsValues() {

@@ -1,7 +1,5 @@
 package io.roster.node.admin.internal.registry;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -13,25 +11,20 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.admin.NodeView.ProcessRow;
 import io.roster.node.admin.internal.health.LiveView;
-import io.roster.node.admin.internal.list.Least;
 import io.roster.node.admin.internal.list.ListBatches;
 import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.list.ListQuery;
 import io.roster.node.names.claim.Claim;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** HTTP routes that list the global names and a node's processes. Both can be millions. */
 public record ProcessRoutes(LiveView view) {
 
-  /** Each batch of processes costs a scan of all names. */
-  private static final int BATCH_MAX = 50_000;
-
-  private static final Pattern PID = Pattern.compile("<.+\\.(\\d{1,18})>");
+  /** The names thread finds the names of so many processes at a time. */
+  private static final int BATCH_MAX = 1_024;
 
   /** Each costs a walk of its stack. */
   private static final int ZOMBIES_MAX = 20;
@@ -86,26 +79,17 @@ public record ProcessRoutes(LiveView view) {
       return List.of(); // the other lists refuse this limit
     }
     var query = ListQuery.of(request);
-    var batches =
+    var pids =
         new ListBatches<>(this::pidsAfter, Pid::toString, BATCH_MAX)
             .after(query.after(), query.limit());
+    var batches = Iterators.partition(pids, Math.min(query.limit() + 1, BATCH_MAX));
     var rows = Iterators.concat(Iterators.transform(batches, it -> view.processes(it).iterator()));
     return new ListPager<>(ProcessRow.class, ProcessRow::name, ProcessRow::pid)
         .search(query, rows, ListQuery.NO_LIMIT, Ticker.SYSTEM);
   }
 
   private List<Pid> pidsAfter(String after, int count) {
-    var given = PID.matcher(after);
-    checkArgument(after.isEmpty() || given.matches(), "expected a pid in after, got: %s", after);
-    long serial = after.isEmpty() ? -1 : Long.parseLong(given.group(1));
-    var least = new Least<Pid>(count, Comparator.comparingLong(Pid::serial));
-    ProcessRuntime.of(view.parts().system())
-        .forEachProcess(
-            pid -> {
-              if (pid.serial() > serial) {
-                least.add(pid);
-              }
-            });
-    return least.sorted();
+    long serial = ListQuery.pidOf(after).map(Pid::serial).orElse(0L);
+    return ProcessRuntime.of(view.parts().system()).processesAfter(serial, count);
   }
 }

@@ -21,8 +21,6 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.turns.LineHost;
 import java.net.InetSocketAddress;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,12 +36,6 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
 
   record ProcessTypeRow(String type, String argument) {}
 
-  record GroupRow(String scope, String group, int members, int local) {}
-
-  record MemberRow(String node, String pid) {}
-
-  record TopicRow(String topic, int subscribers) {}
-
   public void install(AdminRoutes routes) {
     routes.get("/nodes", list(NodeRow.class, NodeRow::node, this::nodes));
     routes.post("/nodes/connect", this::connect);
@@ -52,9 +44,7 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     routes.get("/functions", list(FunctionRow.class, FunctionRow::function, this::functions));
     routes.get("/process-types", list(ProcessTypeRow.class, ProcessTypeRow::type, this::types));
     routes.post("/nodes/{node}/functions/{name}", request -> call(function(request), request));
-    routes.get("/groups", this::allGroups);
-    routes.get("/groups/{scope}/{group}", this::members);
-    routes.get("/topics", list(TopicRow.class, TopicRow::topic, this::topics));
+    new GroupRoutes(parts.toolbox().groups(), parts.toolbox().topics()).install(routes);
     routes.post("/topics/{topic}", this::publish);
     routes.get("/locks", this::locks);
   }
@@ -160,36 +150,6 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
       return Answer.conflict(
           function.name() + " ran, but its result cannot be written as JSON: " + e.getMessage());
     }
-  }
-
-  private Object allGroups(Request request) {
-    Function<GroupRow, String> key =
-        it -> URLEncoder.encode(it.scope(), StandardCharsets.UTF_8) + "/" + it.group();
-    return new ListPager<>(GroupRow.class, GroupRow::group, key)
-        .answer(request, parts.toolbox().groups().scopes().stream().flatMap(this::groups));
-  }
-
-  private Stream<GroupRow> groups(String scope) {
-    var groups = parts.toolbox().groups().scope(scope);
-    return groups.groups().stream()
-        .map(
-            group ->
-                new GroupRow(
-                    scope, group, groups.members(group).size(), groups.localMembers(group).size()));
-  }
-
-  private Object members(Request request) {
-    var groups = parts.toolbox().groups().scope(request.segment("scope"));
-    var rows =
-        groups.members(request.segment("group")).stream()
-            .sorted()
-            .map(pid -> new MemberRow(pid.nodeName().value(), pid.toString()));
-    return new ListPager<>(MemberRow.class, MemberRow::node, MemberRow::pid).answer(request, rows);
-  }
-
-  private Stream<TopicRow> topics() {
-    return parts.toolbox().topics().subscriptions().entrySet().stream()
-        .map(topic -> new TopicRow(topic.getKey(), topic.getValue()));
   }
 
   private Object publish(Request request) {

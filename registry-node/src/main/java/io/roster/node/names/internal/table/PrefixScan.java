@@ -1,6 +1,7 @@
 package io.roster.node.names.internal.table;
 
 import com.google.common.collect.AbstractIterator;
+import io.roster.node.common.internal.KeyRange;
 import io.roster.node.names.claim.Claim;
 import java.util.Iterator;
 import java.util.Optional;
@@ -21,7 +22,7 @@ final class PrefixScan extends AbstractIterator<Claim> {
       Function<String, Optional<Claim>> lookup) {
     this.prefix = prefix;
     this.lookup = lookup;
-    names = index.apply(after.compareTo(prefix) < 0 ? prefix : after + '\0');
+    names = index.apply(new KeyRange(prefix, after).first());
   }
 
   @Override

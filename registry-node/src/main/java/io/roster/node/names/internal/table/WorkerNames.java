@@ -71,6 +71,9 @@ public final class WorkerNames {
   /** The keys of {@link #entries}. A name changes here only while its entry is locked. */
   private final NavigableSet<String> sorted = new ConcurrentSkipListSet<>();
 
+  /** The names of this node's workers, by the serials of their processes. */
+  private final Map<Long, ProcessName> ownBySerial = new ConcurrentHashMap<>();
+
   private final Map<NodeId, List<Source>> sources = new ConcurrentHashMap<>();
   private final Queue<Event> events = new ConcurrentLinkedQueue<>();
   private volatile Runnable onEvents = () -> {};
@@ -109,6 +112,11 @@ public final class WorkerNames {
   public boolean isUnreachable(ProcessName name) {
     Entry entry = entries.get(name);
     return entry != null && entry.source.isUp && entry.epoch == 0;
+  }
+
+  /** Empty unless the local process runs a worker. */
+  public Optional<ProcessName> nameOf(Pid local) {
+    return Optional.ofNullable(ownBySerial.get(local.serial()));
   }
 
   public Stream<ProcessName> names() {
@@ -234,6 +242,11 @@ public final class WorkerNames {
           }
           if (before == null) {
             sorted.add(name.value());
+          } else if (before.source == own) {
+            ownBySerial.remove(before.serial);
+          }
+          if (source == own) {
+            ownBySerial.put(next.serial, name);
           }
           events.add(new Event(name, before == null ? null : before.pid(), next.pid()));
           return next;
@@ -248,6 +261,9 @@ public final class WorkerNames {
             return before;
           }
           sorted.remove(name.value());
+          if (before.source == own) {
+            ownBySerial.remove(before.serial);
+          }
           events.add(new Event(name, before.pid(), null));
           return null;
         });

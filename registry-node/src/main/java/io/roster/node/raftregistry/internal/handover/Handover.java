@@ -10,6 +10,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.supervisor.NodeCondition;
@@ -31,6 +33,7 @@ import io.roster.node.names.internal.engine.EngineSwitch;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.engine.NamesContext;
 import io.roster.node.names.internal.engine.TableEngine;
+import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
@@ -44,6 +47,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -401,6 +406,24 @@ public final class Handover implements NameEngine {
   /** Whether the name table and the name store decide. Thread-safe. */
   boolean isInDefaultMode() {
     return stage == DEFAULT_MODE;
+  }
+
+  /**
+   * The names that local processes have registered, or empty while the node changes its engine.
+   * Thread-safe. The stream reads copies, so it takes none of the names thread's time.
+   */
+  public CompletableFuture<Optional<Stream<ProcessName>>> namesOf(List<Pid> pids) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          if (stage != ON_LOG && stage != DEFAULT_MODE) {
+            return Optional.empty();
+          }
+          Function<Pid, NameSet> index =
+              stage == ON_LOG ? requireNonNull(side).registry::namesOf : table::namesOf;
+          var copies = pids.stream().map(it -> index.apply(it).stream()).toList();
+          return Optional.of(copies.stream().flatMap(it -> it));
+        },
+        context.part);
   }
 
   @Override

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +32,7 @@ class NameFeedTest {
               System::nanoTime,
               () -> {}),
           new NameFeed.Snapshot(this::readWhileStopping, () -> false),
-          new Semaphore(1),
+          new ListTurns(1),
           _ -> {});
 
   @AfterEach
