@@ -24,6 +24,9 @@ public enum ClusterFeature {
   /** A failure has a code for its cause, so that no receiver has to match its text. */
   FAILURE_CODES(10),
 
+  /** A letter to a worker can carry the reply address of a client's call that is passed on. */
+  LETTER_REPLY_ADDRESS(10),
+
   /** Nodes without voters keep a majority list. */
   MAJORITY_LIST(10),
 

@@ -119,7 +119,7 @@ class ForwardedComponentsTest {
       assertThat(call(newer.worker(NEW, stayed), "pid", moved)).isEqualTo(WHOLE);
       assertThat(call(newer.worker(NEW, stayed), "name", moved)).isEqualTo(WHOLE);
       assertThat(call(client.worker(NEW, stayed), "pid", moved)).isEqualTo(WHOLE);
-      assertThat(call(client.worker(NEW, stayed), "name", moved).path()).isEqualTo("new");
+      assertThat(call(client.worker(NEW, stayed), "name", moved)).isEqualTo(WHOLE);
     }
   }
 

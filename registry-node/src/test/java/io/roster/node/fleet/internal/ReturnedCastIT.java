@@ -12,6 +12,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.wire.ShardWire;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,8 @@ final class ReturnedCastIT {
     Letter sent = letterOf(usual);
     var again = new CompletableFuture<Frame>();
     cluster.loses = (from, frame) -> note(from.equals(entry), frame, again);
-    var contents = new Contents("foreign", ByteString.copyFromUtf8("bytes"), true, 0, "");
+    var contents =
+        new Contents("foreign", ByteString.copyFromUtf8("bytes"), true, Optional.empty(), 0, "");
     var cast =
         new Letter(
             sent.shard(), sent.term() - 1, sent.worker(), sent.kind(), sent.type(), 0, contents);

@@ -13,6 +13,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -53,6 +54,10 @@ public final class ShardLinks {
   /** All linked nodes, with any store. */
   public Set<NodeId> linked() {
     return transport.peers();
+  }
+
+  public boolean has(NodeId peer, ClusterFeature feature) {
+    return feature.isIn(transport.protocol(peer.name()));
   }
 
   public void addPeer(NodeId peer) {

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.shard;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
@@ -9,6 +10,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Everything that nodes with shards send each other. */
@@ -42,10 +44,21 @@ public sealed interface ShardTraffic
       Contents contents)
       implements ShardTraffic {}
 
-  /** The message of a letter. {@code budgetMillis} is zero without a deadline. */
+  /**
+   * The message of a letter.
+   *
+   * @param replyTo the reply address of a client's message, unless it is that of the letter's call
+   * @param budgetMillis zero without a deadline
+   */
   record Contents(
-      String type, ByteString value, boolean isFromClient, long budgetMillis, String traceparent) {
-    public static final Contents NONE = new Contents("", ByteString.EMPTY, false, 0, "");
+      String type,
+      ByteString value,
+      boolean isFromClient,
+      Optional<Alias> replyTo,
+      long budgetMillis,
+      String traceparent) {
+    public static final Contents NONE =
+        new Contents("", ByteString.EMPTY, false, Optional.empty(), 0, "");
   }
 
   /**

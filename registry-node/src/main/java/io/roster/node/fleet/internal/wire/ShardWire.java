@@ -257,8 +257,9 @@ public final class ShardWire {
 
   private static ShardLetter write(Letter letter) {
     Contents contents = letter.contents();
-    return ShardLetter.newBuilder()
-        .setWorker(letter.worker().value())
+    var out = ShardLetter.newBuilder();
+    contents.replyTo().map(IdentityWire::toProto).ifPresent(out::setReplyTo);
+    return out.setWorker(letter.worker().value())
         .setIndex(letter.shard().index())
         .setEpoch(letter.term())
         .setKind(
@@ -301,6 +302,9 @@ public final class ShardWire {
             letter.getMessageType(),
             letter.getValue(),
             letter.getFromClient(),
+            letter.hasReplyTo()
+                ? Optional.of(IdentityWire.fromProto(letter.getReplyTo()))
+                : Optional.empty(),
             letter.getBudgetMillis(),
             letter.getTraceparent()));
   }

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
@@ -39,7 +40,13 @@ class ShardFuzzTest {
   private static final Ownership DECLARED =
       new Ownership(ShardId.declared(JOB), "jobs", 3, 4, Optional.empty());
   private static final Contents ADD =
-      new Contents("cart", ByteString.copyFromUtf8("add"), true, 5_000, "trace");
+      new Contents(
+          "cart",
+          ByteString.copyFromUtf8("add"),
+          true,
+          Optional.of(new Alias(new NodeId(new NodeName("a"), 1), 7)),
+          5_000,
+          "trace");
 
   private static final List<ShardTraffic> SAMPLES =
       List.of(

@@ -32,6 +32,7 @@ import io.roster.net.codec.ReplyAddresses;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
+import io.roster.net.wire.ClusterFeature;
 import io.roster.node.common.internal.Words;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
@@ -196,7 +197,7 @@ public final class Envelopes {
             activation.ownership().shard(), activation.name(), activation.ownership().type());
     Ref monitor = message.monitor();
     if (monitor == null) {
-      return refuseIfWider(message) ? Optional.empty() : Optional.of(accepted(to, message));
+      return Optional.of(accepted(to, message));
     }
     Alias call = CallProbes.addressOf(monitor);
     if (call.node().equals(system.node())) {
@@ -213,29 +214,6 @@ public final class Envelopes {
     var envelope = new Incoming(call.node(), letter, message);
     envelope.wasHandled = wasHandled;
     return Optional.of(envelope);
-  }
-
-  /** A client's call that has come with a move would lose its unknown components in a letter. */
-  private boolean refuseIfWider(Signal.Message message) {
-    try {
-      var out = message.hasDeadline() ? types.encodeToSend(message.body(), false) : null;
-      if (out == null || !isPassedOn(out, null)) {
-        return false;
-      }
-      probes.refuse(out.encoded().replyTo().orElseThrow(), "its worker has moved again");
-      return true;
-    } catch (CodecException e) {
-      return false;
-    }
-  }
-
-  /**
-   * Whether these are a client's bytes with a reply address that a letter cannot carry, because its
-   * receiver puts in that of the letter's own call. A client's cast has the address zero.
-   */
-  private static boolean isPassedOn(Encoded.Outbound out, @Nullable Request call) {
-    Alias to = out.isFromClient() ? out.encoded().replyTo().orElse(null) : null;
-    return to != null && (call == null ? to.id() != 0 : !to.equals(call.alias()));
   }
 
   /** A cast whose sender has been told {@code Delivered}. */
@@ -277,8 +255,9 @@ public final class Envelopes {
   }
 
   private Object decode(Contents contents, Optional<Alias> call) throws CodecException {
+    Optional<Alias> replyTo = contents.replyTo().or(() -> call);
     return contents.isFromClient()
-        ? types.decodeFromClient(new Encoded(contents.type(), contents.value(), call), system)
+        ? types.decodeFromClient(new Encoded(contents.type(), contents.value(), replyTo), system)
         : types.decode(contents.type(), contents.value(), replies);
   }
 
@@ -324,9 +303,9 @@ public final class Envelopes {
   private Optional<ShardEnvelope> reread(Address to, Letter cast) {
     Contents contents = cast.contents();
     try {
-      // This node may lack the type of a client's message.
+      // This node may lack the type of a client's message, unless it has passed that on.
       Object body =
-          contents.isFromClient()
+          contents.isFromClient() && contents.replyTo().isEmpty()
               ? new Encoded(contents.type(), contents.value(), Optional.empty())
               : decode(contents, Optional.empty());
       var message =
@@ -495,15 +474,16 @@ public final class Envelopes {
         release();
         return true;
       }
+      NodeId owner = ownership.owner().orElseThrow();
       Letter letter;
       try {
         long call = request == null ? 0 : request.alias().id();
-        letter = new Letter(to.shard, ownership.term(), to.worker, kind, to.type, call, contents());
+        letter =
+            new Letter(to.shard, ownership.term(), to.worker, kind, to.type, call, contents(owner));
       } catch (CodecException e) {
         fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
         return true;
       }
-      NodeId owner = ownership.owner().orElseThrow();
       SendResult result =
           request == null
               ? send(owner, letter)
@@ -521,19 +501,28 @@ public final class Envelopes {
       return true;
     }
 
-    private Contents contents() throws CodecException {
+    private Contents contents(NodeId owner) throws CodecException {
       long budget = message.budgetMillis();
       if (kind != Kind.MESSAGE) {
-        return new Contents("", ByteString.EMPTY, false, budget, "");
+        return new Contents("", ByteString.EMPTY, false, Optional.empty(), budget, "");
       }
       Object body = message.body();
       Encoded.Outbound out = types.encodeToSend(body, false);
-      if (!(body instanceof Encoded) && isPassedOn(out, request)) {
+      Optional<Alias> replyTo =
+          out.isFromClient() && !(body instanceof Encoded)
+              ? out.encoded().replyTo()
+              : Optional.empty();
+      if (replyTo.isPresent() && !links.has(owner, ClusterFeature.LETTER_REPLY_ADDRESS)) {
         out = new Encoded.Outbound(types.encode(body), false);
       }
       Encoded encoded = out.encoded();
       return new Contents(
-          encoded.type(), encoded.value(), out.isFromClient(), budget, message.traceparent());
+          encoded.type(),
+          encoded.value(),
+          out.isFromClient(),
+          replyTo,
+          budget,
+          message.traceparent());
     }
 
     private SendResult send(NodeId owner, Letter letter) {
