@@ -7,6 +7,7 @@ import io.roster.net.codec.internal.MessageBody;
 import io.roster.net.codec.internal.WireReader;
 import io.roster.net.codec.internal.WireReader.Source;
 import io.roster.net.codec.internal.WireWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the bytes of each message that has arrived with components which its class lacks, for
@@ -30,9 +31,6 @@ final class WiderMessages {
 
   private final Cache<Object, Original> originals;
 
-  /** Spares the lookup on a node that has seen no newer code. */
-  private volatile boolean isUsed;
-
   /** Beyond {@code bytesMax}, the oldest messages are forgotten. */
   WiderMessages(long bytesMax) {
     originals =
@@ -46,15 +44,14 @@ final class WiderMessages {
 
   Object read(String type, MessageBody body, WireReader in, Origin origin) throws CodecException {
     Object message = TypeCodec.read(type, body, in);
-    if (in.hasSkipped()) {
+    if (in.skipped() > 0) {
       originals.put(message, new Original(type, in.bytes(), origin, body, in.replies()));
-      isUsed = true;
     }
     return message;
   }
 
   void onCopy(Object message, Object copy) {
-    Original original = isUsed ? originals.getIfPresent(message) : null;
+    Original original = originalOf(message);
     if (original != null) {
       originals.put(copy, original);
     }
@@ -62,11 +59,16 @@ final class WiderMessages {
 
   /** The bytes that {@code message} has arrived in, or else {@code known}, which encodes it. */
   Encoded.Outbound outbound(Object message, Encoded known, boolean isReply) {
-    Original it = isUsed ? originals.getIfPresent(message) : null;
+    Original it = originalOf(message);
     return it == null || isReply != (it.origin() == Origin.REPLY) || !fits(it, message, known)
         ? new Encoded.Outbound(known, false)
         : new Encoded.Outbound(
             new Encoded(it.type(), it.value(), known.replyTo()), it.origin() == Origin.CLIENT);
+  }
+
+  /** Spares the lookup while there is no message of newer code. Lookups clear the dead entries. */
+  private @Nullable Original originalOf(Object message) {
+    return originals.size() == 0 ? null : originals.getIfPresent(message);
   }
 
   /**

@@ -98,6 +98,21 @@ class WiderMessagesTest {
         .isEqualTo(new OldStock(Map.of(plain, 1L), Set.of()));
   }
 
+  record Tagged(Old other, Set<String> tags) {}
+
+  record NewTagged(New other, List<String> tags) {}
+
+  @Test
+  void an_unknown_component_beside_a_set_does_not_refuse_its_repeated_elements()
+      throws CodecException {
+    var reader = MessageTypes.builder().register("s", Tagged.class).build();
+    var writer = MessageTypes.builder().register("s", NewTagged.class).build();
+    var sent = writer.encode(new NewTagged(new New(List.of(), "red"), List.of("a", "a")));
+
+    assertThat(reader.decode("s", sent.value(), IdentityWire.NO_REPLIES))
+        .isEqualTo(new Tagged(new Old(List.of()), Set.of("a")));
+  }
+
   @Test
   void the_bytes_of_a_reply_leave_only_as_a_reply() throws CodecException {
     Object reply = old.decodeReply("m", sent("x").value(), Old.class, IdentityWire.NO_REPLIES);

@@ -80,6 +80,7 @@ public final class CollectionShape implements Shape {
     final List<Object> items = new ArrayList<>();
     @Nullable CollectionTraits traits;
     int sharedId = -1;
+    boolean hasSkipped;
 
     static Partial of(@Nullable Object partial) {
       return partial == null ? new Partial() : (Partial) partial;
@@ -177,6 +178,7 @@ public final class CollectionShape implements Shape {
   public Object read(WireReader in, int wireType, @Nullable Object before)
       throws CodecException, IOException {
     Partial partial = Partial.of(before);
+    int skipped = in.skipped();
     if (entry != null) {
       Shape.expectWireType(WireFormat.WIRETYPE_LENGTH_DELIMITED, wireType);
       in.countElement();
@@ -197,6 +199,7 @@ public final class CollectionShape implements Shape {
       in.countElement();
       partial.items.add(keys.read(in));
     }
+    partial.hasSkipped |= in.skipped() != skipped;
     return partial;
   }
 
@@ -219,7 +222,7 @@ public final class CollectionShape implements Shape {
   public Object finish(WireReader in, @Nullable Object before) throws CodecException {
     Partial partial = Partial.of(before);
     Object result = restore(in, partial);
-    if (in.refusesMergedKeys()) {
+    if (partial.hasSkipped && in.refusesMergedKeys()) {
       int sent = partial.items.size() / (entry == null ? 1 : 2);
       int kept = result instanceof Map<?, ?> map ? map.size() : ((Collection<?>) result).size();
       if (kept < sent) {

@@ -24,7 +24,7 @@ public final class WireReader {
   private final ReplyAddresses replies;
   private int depth;
   private int elements;
-  private boolean hasSkipped;
+  private int skipped;
   private final Source source;
   private @Nullable Map<Integer, Object> shared;
   private @Nullable AliasCheck aliasCheck;
@@ -62,12 +62,13 @@ public final class WireReader {
 
   /** Skips a component that the reader's class lacks. */
   void skipComponent(int tag) throws IOException {
-    hasSkipped = true;
+    skipped++;
     in.skipField(tag);
   }
 
-  public boolean hasSkipped() {
-    return hasSkipped;
+  /** How many components it has skipped so far. */
+  public int skipped() {
+    return skipped;
   }
 
   public ReplyAddresses replies() {
@@ -78,9 +79,9 @@ public final class WireReader {
     return source == Source.MESSAGE || source == Source.PACKED;
   }
 
-  /** Whether keys that have become equal may differ in a component that was skipped. */
+  /** Whether it refuses keys that may differ only in a component that was skipped. */
   boolean refusesMergedKeys() {
-    return hasSkipped && source == Source.MESSAGE;
+    return source == Source.MESSAGE;
   }
 
   boolean isState() {
