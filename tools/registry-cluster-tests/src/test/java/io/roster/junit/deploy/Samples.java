@@ -86,13 +86,20 @@ final class Samples {
     }
     if (!elements.isEmpty() && random.nextInt(4) == 0) {
       Object first = elements.getFirst();
-      elements.add(first instanceof Record ? twinOf(first, of(type)) : first);
+      boolean hasParts = first instanceof Record || first instanceof Map;
+      elements.add(hasParts ? twinOf(first, of(type)) : first);
     }
     return elements;
   }
 
-  /** A record that differs from {@code value} in one place, so that two keys may merge. */
+  /** Differs from {@code value} in one place, so that two keys may merge. */
   private Object twinOf(Object value, Object other) {
+    if (value instanceof Map<?, ?> map && !map.isEmpty() && !((Map<?, ?>) other).isEmpty()) {
+      var twin = new LinkedHashMap<Object, Object>(map);
+      Object replacement = ((Map<?, ?>) other).values().iterator().next();
+      twin.compute(twin.firstEntry().getKey(), (_, it) -> twinOf(requireNonNull(it), replacement));
+      return twin;
+    }
     if (!(value instanceof Record) || value.getClass() != other.getClass()) {
       return other;
     }
