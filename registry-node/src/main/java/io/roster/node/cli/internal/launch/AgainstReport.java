@@ -1,5 +1,8 @@
 package io.roster.node.cli.internal.launch;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import io.roster.net.codec.internal.layout.TypeChange;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
@@ -11,7 +14,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 
@@ -26,6 +28,11 @@ record AgainstReport(
 
     static Row of(TypeChange it) {
       return new Row(it.verdict().label(), it.subject(), it.where(), it.change(), it.remedy());
+    }
+
+    /** Equal for one change of a record in all the types that share it. */
+    List<String> key() {
+      return List.of(verdict, where.isEmpty() ? subject : where, change, remedy);
     }
   }
 
@@ -62,22 +69,11 @@ record AgainstReport(
   /** Prints a change of a shared record once. A remedy has its own line, to fit a terminal. */
   void print(PrintWriter out) {
     var table = new Table("verdict", "in", "change");
-    var subjects = new LinkedHashMap<Row, List<String>>();
-    for (Row it : changes) {
-      var change =
-          new Row(
-              it.verdict(),
-              it.where().isEmpty() ? it.subject() : "",
-              it.where(),
-              it.change(),
-              it.remedy());
-      subjects.computeIfAbsent(change, _ -> new ArrayList<>()).add(it.subject());
-    }
-    for (var entry : subjects.entrySet()) {
-      Row row = entry.getKey();
-      int others = entry.getValue().size() - 1;
-      String subject =
-          entry.getValue().getFirst() + (others == 0 ? "" : " and " + others + " more");
+    for (List<Row> same :
+        changes.stream().collect(groupingBy(Row::key, LinkedHashMap::new, toList())).values()) {
+      Row row = same.getFirst();
+      int others = same.size() - 1;
+      String subject = row.subject() + (others == 0 ? "" : " and " + others + " more");
       String where = row.where().isEmpty() ? "" : row.where() + ": ";
       table.row(row.verdict(), subject, where + row.change());
       if (!row.remedy().isEmpty()) {
