@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
       "split, link and store-cut need Linux network namespaces: root, or a user who may create"
           + " namespaces."
     })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class WorkerDrillCommand implements RosterCommand {
 
   /** With longer pauses, a short outage could pass between two writes. */
@@ -36,12 +37,13 @@ public final class WorkerDrillCommand implements RosterCommand {
 
   @Option(
       names = "--write-every",
+      defaultValue = "200ms",
       paramLabel = "TIME",
       converter = DurationConverter.class,
       description =
           "How long each client waits between its writes to one worker, up to 2s. A longer time"
-              + " lowers the load, for a machine that the drill keeps busy. Default: 200ms.")
-  private Duration pause = WorkerDrill.USUAL_PAUSE;
+              + " lowers the load, for a machine that the drill keeps busy. Default: ${DEFAULT-VALUE}.")
+  private Duration pause;
 
   @Override
   public Integer call() throws InterruptedException, IOException {

@@ -25,9 +25,6 @@ import java.util.function.Predicate;
  */
 public final class WorkerDrill {
 
-  /** The time between the writes of one client to one worker. */
-  public static final Duration USUAL_PAUSE = Duration.ofMillis(200);
-
   private static final int JOURNALS = 40;
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
   private static final Poll POLL = Poll.everyMillis(50);

@@ -103,7 +103,7 @@ class WorkerDrillIT {
   }
 
   private WorkerVerdict run(WorkerDrillOptions options) throws InterruptedException {
-    return WorkerDrill.run(options, WorkerDrill.USUAL_PAUSE, false, logs, System.err::println);
+    return WorkerDrill.run(options, Duration.ofMillis(200), false, logs, System.err::println);
   }
 
   private static void assertSafe(WorkerVerdict verdict) {
