@@ -309,6 +309,21 @@ class ClientConnectionTest {
   }
 
   @Test
+  void a_full_send_buffer_refuses_a_call_but_no_renewal() {
+    try (var connection = connection(1)) {
+      var a = new Line("a");
+      dials.get(0).onOpen(a);
+      a.isFull = true;
+      var renew =
+          new Operation.Registry(RegistryWire.REQUESTS.encode(new RegistryRequest.Renew("id")));
+
+      assertThat(call(connection, "name")).isDone();
+      assertThat(connection.request(renew, TIMEOUT, "")).isNotDone();
+      assertThat(a.operations).containsExactly(renew);
+    }
+  }
+
+  @Test
   void a_publication_that_two_entry_nodes_forward_arrives_once() {
     try (var connection = connection(2)) {
       var serials = new ArrayList<Long>();
@@ -690,9 +705,11 @@ class ClientConnectionTest {
 
     @Override
     public Sent send(ByteString payload) {
-      if (isFull) {
-        return new Sent.Overloaded(1);
-      }
+      return isFull ? new Sent.Overloaded(1) : sendVital(payload);
+    }
+
+    @Override
+    public Sent sendVital(ByteString payload) {
       try {
         var request = ClientWire.decodeRequest(payload);
         requests.add(request.id());
