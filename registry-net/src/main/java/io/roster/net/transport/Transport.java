@@ -70,6 +70,15 @@ public interface Transport {
   /** Registers the only listener for a feature. */
   void onFrames(Feature feature, FrameListener listener);
 
+  /**
+   * Sends to so many local {@code receivers} as the last step of a {@link FrameListener}. For many
+   * of them, the I/O thread leaves that to another thread, and serves its other connections. The
+   * later frames of the lane and the end of the link wait, so the order stays.
+   */
+  default void fanOut(int receivers, Runnable send) {
+    send.run();
+  }
+
   /** The protocol version negotiated with {@code peer}. By default, it runs the same code. */
   default int protocol(NodeName peer) {
     return Integer.MAX_VALUE;

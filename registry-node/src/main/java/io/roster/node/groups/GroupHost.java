@@ -3,6 +3,7 @@ package io.roster.node.groups;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
+import com.google.common.primitives.Ints;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -26,6 +27,7 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.table.LostNames;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -171,10 +173,26 @@ final class GroupHost implements Scheduler {
 
   void receive(NodeId from, Frame frame) {
     try {
-      handle(new GroupMachine.Received(from, GroupChange.decode(from, frame.payload())));
+      List<GroupChange> changes = GroupChange.decode(from, frame.payload());
+      transport.fanOut(eventsOf(changes), () -> handle(new GroupMachine.Received(from, changes)));
     } catch (WireException e) {
       LOG.warn("groups: dropped a frame from {}: {}", from, e.getMessage());
     }
+  }
+
+  private synchronized int eventsOf(List<GroupChange> changes) {
+    return monitors.isEmpty()
+        ? 0
+        : Ints.saturatedCast(
+            changes.stream().mapToLong(it -> ofGroup(it).size() + ofScope(it).size()).sum());
+  }
+
+  private Map<Pid, AtomicBoolean> ofGroup(GroupChange change) {
+    return monitors.row(new Watched(change.scope(), Optional.of(change.group())));
+  }
+
+  private Map<Pid, AtomicBoolean> ofScope(GroupChange change) {
+    return monitors.row(new Watched(change.scope(), Optional.empty()));
   }
 
   @Override
@@ -222,8 +240,8 @@ final class GroupHost implements Scheduler {
         change.isLeave()
             ? new GroupEvent.Left(scope, group, pids)
             : new GroupEvent.Joined(scope, group, pids);
-    var ofGroup = monitors.row(new Watched(change.scope(), Optional.of(change.group())));
-    var ofScope = monitors.row(new Watched(change.scope(), Optional.empty()));
+    var ofGroup = ofGroup(change);
+    var ofScope = ofScope(change);
     for (Pid pid : Sets.union(ofGroup.keySet(), ofScope.keySet())) {
       var causes = Stream.of(ofGroup.get(pid), ofScope.get(pid)).filter(Objects::nonNull).toList();
       system.inform(

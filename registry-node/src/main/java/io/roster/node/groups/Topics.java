@@ -223,6 +223,14 @@ public final class Topics {
   private void receive(NodeId from, Frame frame) {
     try {
       var published = Publication.decode(frame.payload());
+      transport.fanOut(count(published.topic()), () -> deliver(from, published));
+    } catch (WireException e) {
+      report(from, e);
+    }
+  }
+
+  private void deliver(NodeId from, Publication published) {
+    try {
       notifyListeners(from, published);
       if (subscribers.count(published.topic()) > 0) {
         var _ =
@@ -231,8 +239,12 @@ public final class Topics {
                 types.decode(
                     published.type(), published.value(), alias -> ReplyTo.of(system, alias)));
       }
-    } catch (WireException | CodecException e) {
-      system.report(new RemoteReport.BadSignal(from, String.valueOf(e.getMessage())));
+    } catch (CodecException e) {
+      report(from, e);
     }
+  }
+
+  private void report(NodeId from, Exception problem) {
+    system.report(new RemoteReport.BadSignal(from, String.valueOf(problem.getMessage())));
   }
 }

@@ -61,6 +61,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   private final LinkOptions.Limits limits;
   private final int protocol;
   private final DirectWrites direct;
+  private final HeldFrames held;
   private volatile SendBuffer buffer = new SendBuffer(this::drainSoon);
 
   /** False while another connection writes the frames of {@link #buffer}. */
@@ -94,6 +95,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     this.channel = channel;
     this.limits = limits;
     this.protocol = protocol;
+    held = new HeldFrames(channel);
     Runnable drain = this::drain;
     direct = new DirectWrites(channel, this::onWritten, () -> execute(drain));
   }
@@ -106,7 +108,8 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   void attach(Consumer<Data> onData, Runnable onHeartbeat, Consumer<String> onClosed) {
     this.onData = onData;
     this.onHeartbeat = onHeartbeat;
-    var unused = channel.closeFuture().addListener(closed -> reportClose(onClosed));
+    var unused =
+        channel.closeFuture().addListener(closed -> held.inOrder(() -> reportClose(onClosed)));
   }
 
   /** Makes the send buffer draw from a budget. Call it before {@link #attach}. */
@@ -157,9 +160,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
               direct.enable();
             }
             while (!early.isEmpty()) {
-              onData.accept(early.remove());
+              deliver(early.remove());
             }
-            channel.config().setAutoRead(true);
+            channel.config().setAutoRead(!held.isHolding());
           }
         });
   }
@@ -189,7 +192,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
               closeGracefully(reason);
             }
           }
-          stopped.complete(true);
+          held.inOrder(() -> stopped.complete(true));
         });
     return stopped;
   }
@@ -221,9 +224,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
         });
   }
 
-  /** Whether any bytes have arrived since the last call. */
+  /** Whether any bytes have arrived since the last call, or may be waiting unread. */
   boolean pollActivity() {
-    return hasActivity.getAndSet(false);
+    return hasActivity.getAndSet(false) || held.isHolding();
   }
 
   /** Runs {@code action} once the peer has taken nothing for so many intervals of short room. */
@@ -266,7 +269,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   }
 
   boolean isSilentFor(Duration time) {
-    return System.nanoTime() - readNanos > time.toNanos();
+    return !held.isHolding() && System.nanoTime() - readNanos > time.toNanos();
   }
 
   void sendHeartbeat() {
@@ -421,7 +424,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
       case Data data -> {
         switch (reading) {
           case WAITING -> early.add(data);
-          case OPEN -> onData.accept(data);
+          case OPEN -> deliver(data);
           case STOPPED -> {}
         }
       }
@@ -430,7 +433,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
           onHeartbeat.run();
         }
       }
-      case LinkMessage.Switch() -> switched.complete(true);
+      case LinkMessage.Switch() -> held.inOrder(() -> switched.complete(true));
       case Goodbye(String reason) -> {
         closeReason = "the peer closed: " + reason;
         closeNow();
@@ -438,6 +441,15 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
       case LinkMessage linkMessage ->
           throw new WireException("expected data, got: a handshake message");
     }
+  }
+
+  private void deliver(Data data) {
+    held.inOrder(
+        () -> {
+          if (reading == Reading.OPEN) {
+            onData.accept(data);
+          }
+        });
   }
 
   /** Called after each read from the socket, so part of a large frame counts as activity. */

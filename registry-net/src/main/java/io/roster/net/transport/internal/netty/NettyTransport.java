@@ -28,6 +28,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -50,6 +52,9 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
 
   /** High, because all clients behind one address may reconnect together. */
   private static final int HANDSHAKES_PER_ADDRESS_MAX = 256;
+
+  /** For fewer receivers, a change of threads would take about as long as the sends. */
+  static final int FAN_OUT_MIN = 1_024;
 
   /** These two are no {@link Feature}, because that enum is released. */
   private static final int HEALTH_FEATURE = 9;
@@ -78,11 +83,15 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   private volatile BiConsumer<NodeId, ByteString> healthListener = (from, payload) -> {};
   private volatile BiConsumer<NodeId, ByteString> echoListener = (from, payload) -> {};
 
+  /** Has at most one thread for each connection. Busy virtual threads must not stop a link. */
+  private final ExecutorService fanOuts;
+
   private record Handler(Feature feature, FrameListener listener) {}
 
   private NettyTransport(NodeId self, InetSocketAddress address, LinkOptions options)
       throws BindException {
     this.self = self;
+    fanOuts = Executors.newCachedThreadPool(Connector.threads("fan-out", self.name().value()));
     this.options = options;
     connector = new Connector(new Dialler.Node(self), self.name().value(), options, IO_THREADS);
     links = new LinkHost(self, options, connector, this::onData);
@@ -370,6 +379,23 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   }
 
   @Override
+  public void fanOut(int receivers, Runnable send) {
+    if (receivers < FAN_OUT_MIN) {
+      send.run();
+    } else {
+      HeldFrames.finishOn(fanOuts, () -> runGuarded(send));
+    }
+  }
+
+  private void runGuarded(Runnable send) {
+    try {
+      send.run();
+    } catch (RuntimeException e) {
+      LOG.error("{}: failed to pass a frame on to its receivers", self, e);
+    }
+  }
+
+  @Override
   public void onLinks(LinkListener listener) {
     links.listeners.add(listener);
   }
@@ -389,5 +415,6 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     clients.close();
     links.shutdown();
     connector.close();
+    fanOuts.shutdown();
   }
 }
