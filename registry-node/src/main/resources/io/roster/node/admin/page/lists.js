@@ -1,9 +1,9 @@
-import { WORKER_STATES, ask, byId, cluster, duration, element, fill, follow, link, linked, number, registryDoubt, time } from './shared.js';
+import { WORKER_STATES, ask, byId, cluster, duration, element, exchange, fill, follow, link, linked, number, registryDoubt, time } from './shared.js';
 import { openLease, openWorker } from './details.js';
 
 const ROWS_MAX = 100, MEMBERS_MS = 1500;
 /** The node searches all their rows. */
-const NAMES = 'Names', LEASES = 'Leases', SEARCHED = [NAMES, LEASES];
+const NAMES = 'Names', LEASES = 'Leases', SEARCHED = [NAMES, LEASES, 'Locks', 'Groups', 'Topics', 'Processes'];
 /** The node finds its rows by the start of their names. */
 const STORED = 'Stored workers';
 const DEAD = 'Dead letters';
@@ -26,7 +26,7 @@ const LISTS = {
   [LEASES]: ['leases', 'key', 'holder', 'holderNode:node', 'address', 'node:host', 'ageMs:age', 'ttlMs:time to live', 'owned:names and locks'],
   Functions: ['functions', 'function', 'argument', 'result'],
   'Process types': ['process-types', 'type', 'argument'],
-  Processes: ['processes?limit=50000', 'pid:process', 'name', 'kind', 'status', 'mailbox', 'handled'],
+  Processes: ['processes', 'pid:process', 'name', 'kind', 'status', 'mailbox', 'handled'],
 };
 
 /** Each tab, and its lists. */
@@ -52,15 +52,27 @@ function query(title) {
 
 let lastSearch = Promise.resolve();
 
+/** A long search ends a page early, and links to the next. */
+async function firstRows(opened, path, first) {
+  const rows = [];
+  for (let next = first; next && opened === list && rows.length <= ROWS_MAX;) {
+    const { body, headers } = await exchange(path + next);
+    rows.push(...body);
+    next = headers.get('Link')?.match(/\?[^>]*/)[0];
+  }
+  return rows;
+}
+
 /** A search reads every row, so one runs at a time, and text that has changed meanwhile is skipped. */
 function searchAll(opened, path) {
   const text = encodeURIComponent(byId('filter').value.toWellFormed());
-  const find = parameter => (opened === list ? ask(`${path}?limit=${ROWS_MAX + 1}&${parameter}=${text}`) : []);
+  const find = parameter => firstRows(opened, path, `?limit=${ROWS_MAX + 1}&${parameter}=${text}`);
+  const key = LISTS[opened.title][1].split(':')[0];
   const search = async () => {
     const containing = await find('filter');
     if (!text || containing.length <= ROWS_MAX) return containing;
     // Other matches must not crowd out a name that was typed in full.
-    return [...new Map([...await find('prefix'), ...containing].map(row => [row.key ?? row.name, row])).values()];
+    return [...new Map([...await find('prefix'), ...containing].map(row => [JSON.stringify([row[key], row.group]), row])).values()];
   };
   return lastSearch = lastSearch.then(search, search);
 }

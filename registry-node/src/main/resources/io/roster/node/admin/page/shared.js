@@ -95,6 +95,10 @@ export function follow(key, value) {
 
 /** Sends a request to the admin port. The error of a refusal has its `status`. */
 export async function ask(path, method = 'GET', reviver = undefined) {
+  return (await exchange(path, method, reviver)).body;
+}
+
+export async function exchange(path, method = 'GET', reviver = undefined) {
   const token = sessionStorage.getItem('token');
   const response = await fetch(path, {
     method,
@@ -103,5 +107,5 @@ export async function ask(path, method = 'GET', reviver = undefined) {
   });
   const body = JSON.parse(await response.text(), reviver);
   if (!response.ok) throw Object.assign(new Error(body.error), { status: response.status });
-  return body;
+  return { body, headers: response.headers };
 }

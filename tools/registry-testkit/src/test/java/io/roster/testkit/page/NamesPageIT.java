@@ -89,6 +89,13 @@ class NamesPageIT {
 
       page.fill("#filter", "nobody");
       assertThat(page.locator("#count")).containsText("none · loaded");
+
+      IntStream.range(0, 150).forEach(i -> node.groups().scope("s" + i).join("g", owner));
+      page.click("#views :text-is('Groups')");
+      page.fill("#filter", "g");
+      assertThat(names).hasCount(100);
+      page.fill("#filter", "s99");
+      assertThat(names).hasText(new String[] {"s99"});
       Assertions.assertThat(problems).isEmpty();
     }
   }

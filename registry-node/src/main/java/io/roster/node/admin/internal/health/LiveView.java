@@ -3,6 +3,7 @@ package io.roster.node.admin.internal.health;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -159,7 +160,7 @@ public record LiveView(
 
   @Override
   public List<ConflictRow> conflicts() {
-    return parts.names().conflicts().reversed().stream().map(this::row).toList();
+    return Lists.transform(parts.names().conflicts().reversed(), this::row);
   }
 
   @Override

@@ -93,6 +93,7 @@ public record ListPager<R>(
         IntStream.range(Math.clamp(after, 0, rows.size()), rows.size())
             .mapToObj(index -> Map.entry(index + 1, rows.get(index)))
             .filter(row -> isWanted.test(row.getValue()))
+            .limit(query.limit() + 1L)
             .toList();
     return new ListPage<>(
         found.stream().limit(query.limit()).map(Map.Entry::getValue).toList(),

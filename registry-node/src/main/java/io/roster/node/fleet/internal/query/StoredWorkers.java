@@ -8,10 +8,12 @@ import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -58,15 +60,14 @@ public record StoredWorkers(
 
   public List<WorkerView> page(String after, int limit) {
     WorkerSearch.checkLimit(limit);
-    var page = new TreeMap<String, WorkerView>(WorkerSearch.BY_BYTES);
+    var page = new TreeMap<String, WorkerView>(Directory.BY_BYTES);
     Map<String, Long> counts = reader.readIfJoined(WorkerStore::counts, Map.of());
     for (String type : counts.keySet()) {
       for (var row : living(type, after, limit)) {
         page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
       }
     }
-    declared()
-        .filter(worker -> WorkerSearch.BY_BYTES.compare(worker.name().value(), after) > 0)
+    declared(directory.declaredAfter(after, limit))
         .forEach(worker -> page.put(worker.name().value(), worker));
     return page.values().stream().limit(limit).toList();
   }
@@ -93,7 +94,7 @@ public record StoredWorkers(
 
   /** The declared workers and the wanted ids that run, in any order. Does not read the store. */
   public List<WorkerView> active(Predicate<ProcessName> isWantedId) {
-    var all = new ArrayList<>(declared().toList());
+    var all = new ArrayList<>(declared(directory.all()).toList());
     names
         .names()
         .filter(isWantedId)
@@ -108,8 +109,8 @@ public record StoredWorkers(
     return all;
   }
 
-  private Stream<WorkerView> declared() {
-    return directory.all().stream()
+  private Stream<WorkerView> declared(Collection<Ownership> ownerships) {
+    return ownerships.stream()
         .filter(ownership -> ownership.shard().isDeclared())
         .map(
             ownership -> {

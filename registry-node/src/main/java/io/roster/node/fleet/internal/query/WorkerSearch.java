@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.shard.Directory;
@@ -13,7 +12,6 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.worker.Workers;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,10 +22,6 @@ public record WorkerSearch(StoreReader reader, Directory directory, RowRefresh r
 
   static final int PAGE_MAX = 10_000;
   private static final int TEXT_BYTES_MAX = 255;
-
-  static final Comparator<String> BY_BYTES =
-      Comparator.comparing(
-          ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
 
   public boolean exists(String type, ProcessName name) {
     Optional<Ownership> declared = directory.find(ShardId.declared(name));
@@ -45,7 +39,7 @@ public record WorkerSearch(StoreReader reader, Directory directory, RowRefresh r
     reader.requireAllIds();
     String start = type + "/" + prefix;
     var ids = new ArrayList<String>();
-    boolean isFirstPage = BY_BYTES.compare(after, prefix) < 0;
+    boolean isFirstPage = Directory.BY_BYTES.compare(after, prefix) < 0;
     if (isFirstPage
         && Utf8.encodedLength(start) <= TEXT_BYTES_MAX
         && reader.find(store -> store.exists(type, new ProcessName(start)), false)) {

@@ -2,33 +2,46 @@ package io.roster.node.fleet.internal.shard;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This node's cache of which node owns each shard. If an entry is outdated, opening that shard
  * fails, and the store returns the current ownership. Confined to its node's thread, except for
- * {@link #find} and {@link #all}.
+ * {@link #find}, {@link #all} and {@link #declaredAfter}.
  */
 public final class Directory {
+
+  /** The order of names in the store. */
+  public static final Comparator<String> BY_BYTES =
+      Comparator.comparing(
+          ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
 
   private static final int TOMBSTONES_MAX = 10_000;
 
   private final Map<ShardId, Ownership> ownerships = new ConcurrentHashMap<>();
+
+  /** The names of the declared workers among them. */
+  private final NavigableSet<String> declared = new ConcurrentSkipListSet<>(BY_BYTES);
 
   /** What has changed while a reading of all ownerships is under way, and is therefore newer. */
   private @Nullable Set<ShardId> touched;
@@ -60,6 +73,14 @@ public final class Directory {
     return Collections.unmodifiableCollection(ownerships.values());
   }
 
+  /** The next {@code limit} declared workers, in the order of {@link #BY_BYTES}. */
+  public List<Ownership> declaredAfter(String name, int limit) {
+    return Streams.stream(declared.tailSet(name, false).iterator())
+        .flatMap(it -> find(new ShardId(it, ShardId.DECLARED)).stream())
+        .limit(limit)
+        .toList();
+  }
+
   /** Grows when a worker is declared or stopped. */
   public long declarations() {
     return declarations;
@@ -80,6 +101,7 @@ public final class Directory {
     if (ownership.shard().isDeclared()
         && (before == null || before.generation() != ownership.generation())) {
       declarations++;
+      declared.add(ownership.shard().name());
     }
     lastTerm = Math.max(lastTerm, ownership.term());
     touch(ownership.shard());
@@ -129,8 +151,16 @@ public final class Directory {
   }
 
   void remove(ShardId shard) {
-    declarations += ownerships.remove(shard) != null && shard.isDeclared() ? 1 : 0;
+    declarations += forget(shard) && shard.isDeclared() ? 1 : 0;
     touch(shard);
+  }
+
+  /** Returns whether the shard was known. */
+  private boolean forget(ShardId shard) {
+    if (shard.isDeclared()) {
+      declared.remove(shard.name());
+    }
+    return ownerships.remove(shard) != null;
   }
 
   private void touch(ShardId shard) {
@@ -163,7 +193,7 @@ public final class Directory {
       }
     }
     missing.removeAll(newer);
-    missing.forEach(ownerships::remove);
+    missing.forEach(this::forget);
     missing.forEach(watcher);
     changed.addAll(missing);
     return changed;

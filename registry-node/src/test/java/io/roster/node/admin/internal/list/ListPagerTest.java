@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.roster.node.admin.AdminRoutes.Request;
 import java.net.URLDecoder;
@@ -77,6 +78,20 @@ class ListPagerTest {
     assertThat(page.rows()).isEqualTo(ROWS.subList(0, 2));
     assertThat(page.next()).hasValue("after=b&limit=2");
     assertThat(rows.nextIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void a_page_of_a_list_in_its_own_order_reads_only_one_row_more_than_it_returns() {
+    List<Row> rows =
+        Lists.transform(
+            ROWS,
+            it -> {
+              read.add(it);
+              return it;
+            });
+
+    assertThat(pager.answerInOrder(request("after=1&limit=1"), rows).next()).isPresent();
+    assertThat(read).isEqualTo(ROWS.subList(1, 3));
   }
 
   @Test
