@@ -56,7 +56,7 @@ class RoomsTest {
     assertTrue(cluster.node("a").names().whereis("rooms/java").isEmpty());
 
     cluster.heal();
-    cluster.advance(Duration.ofSeconds(1)); // a child that stands by tries once a second
+    cluster.advance(Duration.ofSeconds(1)); // a child that stands by may have to try again
     assertEquals("a", room.say("hello").getNode());
   }
 

@@ -1,5 +1,6 @@
 package io.roster.core.registry;
 
+import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.NameRegistry;
@@ -10,7 +11,7 @@ import java.util.function.Function;
 
 /** Adapts a {@link UniqueRegistry} to {@link NameRegistry}. */
 record RegistryNames<K, V>(UniqueRegistry<K, V> registry, Function<ProcessName, K> keyOf, V value)
-    implements NameRegistry {
+    implements NameRegistry, WatchedNames {
 
   @Override
   public Registration register(ProcessName name, Pid pid) {
@@ -26,6 +27,11 @@ record RegistryNames<K, V>(UniqueRegistry<K, V> registry, Function<ProcessName, 
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
     return registry.unregister(keyOf.apply(name), pid);
+  }
+
+  @Override
+  public Runnable onRelease(ProcessName name, Runnable listener) {
+    return registry.standbys.add(keyOf.apply(name), listener);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.roster.core.registry;
 
+import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.carrier.Carriers;
@@ -36,6 +37,9 @@ public final class UniqueRegistry<K, V> {
   private final KeyLocks<K> locks;
   private final KeyWaiters<K> waiters;
   private final Metadata metadata = new Metadata();
+
+  /** Told when a living holder loses a key. */
+  final KeyedListeners<K, Runnable> standbys = new KeyedListeners<>();
 
   /** The holder of a key and its value. */
   public record Entry<V>(Pid pid, V value) {}
@@ -158,6 +162,7 @@ public final class UniqueRegistry<K, V> {
         holder = entries.get(key)) {
       if (drop(key, holder)) {
         syncIndex(key, pid);
+        standbys.forEach(key, Runnable::run);
         return true;
       }
     }
@@ -200,6 +205,7 @@ public final class UniqueRegistry<K, V> {
     // The new holder's exit may have missed the entry.
     syncIndex(key, to);
     if (given) {
+      standbys.forEach(key, Runnable::run);
       waiters.claimed(key);
     }
     return given && system.isAlive(to);

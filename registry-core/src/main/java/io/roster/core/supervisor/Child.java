@@ -309,8 +309,11 @@ final class Child {
     }
   }
 
-  /** Sets a timer that the next status change cancels. */
+  /** Sets a timer or a wait that the next status change cancels. */
   void timed(Scheduled running) {
+    if (timer != null) {
+      timer.cancel();
+    }
     timer = running;
   }
 

@@ -94,6 +94,9 @@ public record ChildSpec(
    * conflict, and while its node has no quorum. Without this, a child whose name another process
    * has taken stays down. Waiting does not count towards the restart limit.
    *
+   * <p>The release of the name wakes the child. Only a {@code NameRegistry} of your own is polled,
+   * once a second.
+   *
    * <p>A {@code DynamicSupervisor} keeps one such child for each name: {@code startChild} returns
    * {@code AlreadyStarted} while it runs, and {@code StandingBy} while it waits. {@code
    * terminateChild} finds a waiting child by its last pid, if it has run. At most 256 waiting

@@ -1,5 +1,9 @@
 package io.roster.core.supervisor;
 
+import io.roster.core.process.StartName;
+import io.roster.core.naming.Via;
+import io.roster.core.internal.supervisor.ChildWaits;
+import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.StartPromise;
@@ -40,9 +44,6 @@ record Supervision(
    * supervisor's thread, where it would delay its siblings. A child stays linked while it stops, or
    * killing the supervisor would orphan it.
    */
-
-  /** A standby child polls its name, because the holder may release it without exiting. */
-  private static final Duration STANDBY_POLL = Duration.ofSeconds(1);
 
   static Supervision of(SupervisorConfig config, ProcessContext self, List<ChildSpec> specs) {
     int kind = Objects.hash(config, specs.stream().map(ChildSpec::id).toList());
@@ -122,11 +123,12 @@ record Supervision(
       return takeName(child);
     }
     standBy(child, holder);
+    ChildWaits.of(self.system()).onProgress();
     return Optional.empty();
   }
 
   Optional<ExitReason> holderExited(Child child, ExitReason reason) {
-    // An unreachable holder may be alive: keep polling.
+    // An unreachable holder may be alive: wait for the release of its name.
     return reason instanceof ExitReason.NoConnection ? Optional.empty() : takeName(child);
   }
 
@@ -219,7 +221,7 @@ record Supervision(
   private void publishStart(
       Child child, long turn, List<ReplyTo<ChildResult>> waiting, StartResult<?> result) {
     if (result instanceof StartResult.Started<?>(Pid pid, var handle)) {
-      downChildren().onStarted(keyOf(child), pid);
+      onStarted(child, pid);
       var started = new ChildResult.Started(pid);
       if (!waiting.isEmpty()) {
         waiting.forEach(replyTo -> replyTo.reply(started));
@@ -260,12 +262,20 @@ record Supervision(
     switch (result) {
       case StartResult.Started<?>(Pid pid, var handle) -> {
         children.runs(child, pid);
-        downChildren().onStarted(keyOf(child), pid);
+        onStarted(child, pid);
       }
       case StartResult.Ignored<?>() -> stopPermanently(child);
       case StartResult.AlreadyStarted<?> unused -> recordFailedStart(child, result);
       case StartResult.Failed<?> unused -> recordFailedStart(child, result);
       case StartResult.TimedOut<?> unused -> recordFailedStart(child, result);
+    }
+  }
+
+  /** May run on the child's thread. */
+  private void onStarted(Child child, Pid pid) {
+    downChildren().onStarted(keyOf(child), pid);
+    if (child.policy().standsBy()) {
+      ChildWaits.of(self.system()).onProgress();
     }
   }
 
@@ -591,7 +601,14 @@ record Supervision(
   }
 
   private void awaitQuorum(Child child) {
-    retryAfter(STANDBY_POLL, child, () -> checkQuorum(child));
+    beginWait(child, () -> checkQuorum(child)).untilQuorum();
+  }
+
+  private ChildWaits.Wait beginWait(Child child, Supplier<Optional<ExitReason>> step) {
+    var again = new Op.Retry(child, child.turn(), step);
+    ChildWaits.Wait wait = ChildWaits.of(self.system()).begin(self.pid(), again);
+    child.timed(wait);
+    return wait;
   }
 
   static Optional<Pid> winner(ExitReason reason) {
@@ -621,9 +638,30 @@ record Supervision(
       child.whenNoLongerStandingBy(
           () -> {
             children.removeStandby(monitor);
-            self.demonitorAndFlush(monitor);
+            self.demonitor(monitor); // a late Down finds no child
           });
     }
-    retryAfter(STANDBY_POLL, child, () -> checkName(child));
+    awaitName(child, holder);
+  }
+
+  /** Without a holder, it must not wake at a release, which may be that of its own failed start. */
+  private void awaitName(Child child, Optional<Pid> holder) {
+    Via name =
+        switch (child.name()) {
+          case StartName.InRegistry(Via via) -> via;
+          case StartName.Local(var local) -> new Via(self.system().names(), local);
+          case StartName.Anonymous() -> throw new IllegalStateException("invariant: it has a name");
+        };
+    if (!(name.registry() instanceof WatchedNames registry)) {
+      retryAfter(ChildWaits.TICK, child, () -> checkName(child));
+      return;
+    }
+    ChildWaits.Wait wait = beginWait(child, () -> checkName(child));
+    if (holder.isPresent()) {
+      wait.untilRelease(registry, name.name());
+    }
+    if (holder.isEmpty() || !holder.equals(child.name().holder(self.system()))) {
+      wait.untilRetry();
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.core.supervisor;
 
+import io.roster.core.internal.supervisor.ChildWaits;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.ExitOrigin;
@@ -40,6 +41,7 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
 
   SupervisorServer(SupervisorConfig config, List<ChildSpec> specs, ProcessSystem system) {
     this.down = DownSupervisors.of(system);
+    var unused = ChildWaits.of(system); // for the same reason
     this.config = config;
     this.specs = specs;
   }

@@ -1,5 +1,13 @@
 package io.roster.core.process;
 
+import io.roster.core.server.ServerSignal;
+import io.roster.core.server.Next;
+import io.roster.core.server.Init;
+import io.roster.core.server.GenServer;
+import io.roster.core.support.Probe;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Named;
@@ -104,6 +112,71 @@ class MonitorsTest {
 
           assertThat(self.receive(Duration.ZERO)).isEmpty();
         });
+  }
+
+  /** Monitors and ends 200 processes, runs {@code between}, and flushes all but the fiftieth. */
+  private Ref flushMany(ProcessContext self, Runnable between) {
+    var refs = new ArrayList<Ref>();
+    for (int i = 0; i < 200; i++) {
+      Pid other = forever();
+      refs.add(self.monitor(other));
+      self.exit(other, BOOM);
+      if (i == 0) {
+        self.send(self.pid(), true);
+      }
+    }
+    between.run();
+    Ref kept = refs.remove(50);
+    refs.reversed().forEach(self::demonitorAndFlush);
+    return kept;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void flushes_in_a_long_mailbox_remove_only_their_downs(boolean areSkipped) {
+    node.inProcess(
+        self -> {
+          Runnable skip =
+              () -> {
+                self.send(self.pid(), 1);
+                self.receive(Integer.class);
+              };
+          Ref first = flushMany(self, areSkipped ? skip : () -> {});
+          Ref second = flushMany(self, () -> {}); // these are behind the sweep
+
+          for (Ref kept : List.of(first, second)) {
+            assertThat(self.receive()).isEqualTo(true);
+            assertThat(((Signal.Down) self.receive()).ref()).isEqualTo(kept);
+          }
+          assertThat(self.receive(Duration.ZERO)).isEmpty();
+        });
+  }
+
+  @Test
+  void flushes_in_the_long_mailbox_of_a_server_remove_only_their_downs() {
+    var refs = new Probe<Ref>();
+    node.system()
+        .start(
+            new GenServer<String, Boolean>() {
+              @Override
+              public Init<String> init(ProcessContext self) {
+                refs.put(flushMany(self, () -> {}));
+                return Init.ok("");
+              }
+
+              @Override
+              public Next<String> handle(Boolean message, String state) {
+                return Next.proceed(state);
+              }
+
+              @Override
+              public Next<String> handleSignal(ServerSignal signal, String state) {
+                refs.put(((ServerSignal.Down) signal).monitor());
+                return Next.proceed(state);
+              }
+            });
+
+    assertThat(refs.next()).isEqualTo(refs.next());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.roster.node.names;
 
+import io.roster.core.internal.hook.WatchedNames;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Streams;
@@ -65,7 +66,7 @@ import java.util.stream.Stream;
  *
  * @see <a href="https://www.erlang.org/doc/apps/kernel/global.html">global</a>
  */
-public final class GlobalNames implements NameRegistry, AutoCloseable {
+public final class GlobalNames implements NameRegistry, WatchedNames, AutoCloseable {
 
   /** Further registrations behind an earlier call are refused. */
   private static final int WAITING_CALLS_MAX = 200_000;
@@ -475,6 +476,14 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Same as {@link #await(ProcessName, Duration)}. */
   public Optional<Pid> await(String name, Duration timeout) {
     return await(new ProcessName(name), timeout);
+  }
+
+  /**
+   * @hidden Internal: only Roster calls it.
+   */
+  @Override
+  public Runnable onRelease(ProcessName name, Runnable listener) {
+    return part.standbys.add(name, listener);
   }
 
   /** The most recent conflicts that this node knows, oldest first. */

@@ -1,5 +1,6 @@
 package io.roster.node.names;
 
+import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -47,6 +48,10 @@ final class NamesPart {
 
   final Replica replica;
   final Watches watches = new Watches();
+
+  /** Told of each change of a name, also of those that the watches leave out. */
+  final KeyedListeners<ProcessName, Runnable> standbys = new KeyedListeners<>();
+
   final ProcessSystem system;
   final NamesOptions options;
   final Part searchPart;
@@ -161,6 +166,7 @@ final class NamesPart {
           events.changed(
               event.name(), Optional.ofNullable(event.before()), Optional.ofNullable(event.now()));
       var _ = lines.ownerChanged(event.name());
+      standbys.forEach(event.name(), Runnable::run);
     }
   }
 
@@ -204,6 +210,7 @@ final class NamesPart {
         if (lines.ownerChanged(name)) {
           flush(); // the next in line must not wait for a batch
         }
+        standbys.forEach(name, Runnable::run);
         before.ifPresent(claim -> history.changed(claim, now));
         history.code.changed(before, now);
         boolean hasOwner = events.changed(name, before.map(Claim::owner), now.map(Claim::owner));

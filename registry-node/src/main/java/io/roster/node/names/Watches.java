@@ -1,5 +1,6 @@
 package io.roster.node.names;
 
+import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
@@ -19,27 +20,12 @@ final class Watches {
 
   private static final Logger LOG = Loggers.of(Watches.class);
 
-  private final ConcurrentHashMap<ProcessName, List<NameEvent.Listener>> byName =
-      new ConcurrentHashMap<>();
+  private final KeyedListeners<ProcessName, NameEvent.Listener> byName = new KeyedListeners<>();
   private final List<NameEvent.Listener> all = new CopyOnWriteArrayList<>();
   private final PrefixIndex<NameEvent.Listener> byPrefix = new PrefixIndex<>();
 
   NameEvent.Subscription add(ProcessName name, NameEvent.Listener listener) {
-    byName.compute(
-        name,
-        (_, present) -> {
-          var listeners =
-              present == null ? new CopyOnWriteArrayList<NameEvent.Listener>() : present;
-          listeners.add(listener);
-          return listeners;
-        });
-    return () ->
-        byName.computeIfPresent(
-            name,
-            (_, listeners) -> {
-              listeners.remove(listener);
-              return listeners.isEmpty() ? null : listeners;
-            });
+    return byName.add(name, listener)::run;
   }
 
   NameEvent.Subscription addToAll(NameEvent.Listener listener) {
@@ -104,7 +90,7 @@ final class Watches {
   }
 
   private void forEachListener(ProcessName name, Consumer<NameEvent.Listener> action) {
-    byName.getOrDefault(name, List.of()).forEach(action);
+    byName.forEach(name, action);
     all.forEach(action);
     if (!Claim.isLock(name)) {
       byPrefix.forEach(name.value(), action);

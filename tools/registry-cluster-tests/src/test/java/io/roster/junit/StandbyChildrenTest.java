@@ -1,5 +1,9 @@
 package io.roster.junit;
 
+import io.roster.core.signal.ExitReason;
+import io.roster.core.identity.Pid;
+import java.util.List;
+import java.util.Map;
 import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -43,6 +47,32 @@ class StandbyChildrenTest {
                 return rooms.counts().active() == ROOMS + 1;
               });
       assertThat(DownChildren.of(c.system()).labels()).isEmpty();
+    }
+  }
+
+  @ModeTest
+  void a_release_on_another_node_wakes_a_standby_child_while_the_clock_stands(Mode mode) {
+    try (var cluster = mode.start(3)) {
+      RosterNode a = cluster.node("a");
+      RosterNode c = cluster.node("c");
+      Pid holder = a.system().spawn(self -> self.receive());
+      var lease = cluster.node("b").lease(Duration.ofMinutes(5), "test");
+      a.names().register("released", holder);
+      a.names().register("moved", holder);
+      assertThat(lease.register("leased", Map.of())).isTrue();
+      var rooms = c.system().start(DynamicSupervisor.create());
+      for (String name : List.of("released", "moved", "leased")) {
+        rooms.startChild(room(c, name).standingBy());
+      }
+      assertThat(rooms.counts().active()).isZero();
+
+      a.names().unregister("released", holder);
+      lease.unregister("leased");
+      Pid next = a.system().spawn(self -> self.receive());
+      a.names().transfer("moved", holder, next);
+      a.system().exit(next, ExitReason.killed());
+
+      await().atMost(TIMEOUT).until(() -> rooms.counts().active() == 3);
     }
   }
 

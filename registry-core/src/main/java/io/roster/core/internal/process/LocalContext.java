@@ -27,6 +27,9 @@ import java.util.function.Predicate;
 
 record LocalContext(ProcessCell cell) implements ProcessContext {
 
+  /** A flush scans at most this many messages. */
+  private static final int FLUSH_SCAN_MAX = 32;
+
   @Override
   public Pid pid() {
     return cell.pid();
@@ -173,7 +176,9 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
   @Override
   public boolean demonitorAndFlush(Ref monitor) {
     boolean active = demonitor(monitor);
-    if (!active) {
+    if (!active && cell.mailbox().length() > FLUSH_SCAN_MAX) {
+      cell.mailbox().flushLater(monitor);
+    } else if (!active) {
       Predicate<Object> its =
           item -> item instanceof Signal.Down down && down.ref().equals(monitor);
       var unused =

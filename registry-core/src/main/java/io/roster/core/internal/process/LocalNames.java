@@ -1,5 +1,7 @@
 package io.roster.core.internal.process;
 
+import io.roster.core.internal.hook.WatchedNames;
+import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.NameRegistry;
@@ -9,10 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The local names of one node. Thread-safe and non-blocking. */
-final class LocalNames implements NameRegistry {
+final class LocalNames implements NameRegistry, WatchedNames {
 
   private final ProcessRuntime system;
   private final ConcurrentHashMap<ProcessName, ProcessCell> holders;
+  private final KeyedListeners<ProcessName, Runnable> standbys = new KeyedListeners<>();
 
   LocalNames(ProcessRuntime system, ConcurrentHashMap<ProcessName, ProcessCell> holders) {
     this.system = system;
@@ -58,7 +61,13 @@ final class LocalNames implements NameRegistry {
       return false;
     }
     holder.withRelations(it -> it.names().remove(name) != null);
+    standbys.forEach(name, Runnable::run);
     return true;
+  }
+
+  @Override
+  public Runnable onRelease(ProcessName name, Runnable listener) {
+    return standbys.add(name, listener);
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.roster.core.internal.process;
 
+import io.roster.core.signal.Signal;
+import io.roster.core.identity.Ref;
+import java.util.HashSet;
+import java.util.Set;
 import static java.lang.invoke.ConstantBootstraps.fieldVarHandle;
 import static java.lang.invoke.MethodHandles.lookup;
 
@@ -85,6 +89,9 @@ final class Mailbox {
 
   /** Null until a message is weighed. */
   volatile @Nullable MailboxBacklog backlog;
+
+  /** The monitors of {@link #flushLater} since the last sweep. Confined to the consumer. */
+  private @Nullable Set<Ref> flushed;
 
   Mailbox(int lengthMax) {
     this.lengthMax = lengthMax;
@@ -292,6 +299,32 @@ final class Mailbox {
       found.body = REMOVED;
     }
     return found != null;
+  }
+
+  /**
+   * Has the consumer skip a monitor's {@code Down}, where {@link #remove} would scan too far. One
+   * sweep serves all such calls, and scans only what has arrived since the first.
+   */
+  void flushLater(Ref monitor) {
+    if (flushed == null) {
+      flushed = new HashSet<>();
+      var unused = offer((SystemTask) this::sweep);
+    }
+    flushed.add(monitor);
+  }
+
+  /** Only the consumer may call it. */
+  boolean isFlushed(Signal.Down down) {
+    return flushed != null && flushed.contains(down.ref());
+  }
+
+  private void sweep() {
+    for (Node at = head.next; at != null; at = at.next) {
+      if (at.body instanceof Signal.Down down && isFlushed(down)) {
+        at.body = REMOVED;
+      }
+    }
+    flushed = null;
   }
 
   /** Only the consumer may call it. */

@@ -227,6 +227,7 @@ final class PlainRunner implements Runner {
         yield request.body();
       }
       case Signal.Message call -> cell.system().dropIfExpired(call) ? null : call.body();
+      case Signal.Down down -> cell.mailbox().isFlushed(down) ? null : down;
       case MonitorEvent event -> event.isFlushed() ? null : event.body();
       case SystemTask task -> {
         task.run();
@@ -285,6 +286,8 @@ final class PlainRunner implements Runner {
         Object message = item instanceof Charged charged ? charged.message : item;
         if (message instanceof MonitorEvent event) {
           message = event.isFlushed() ? null : event.body();
+        } else if (message instanceof Signal.Down down && mailbox.isFlushed(down)) {
+          message = null;
         }
         if (message == null || wanted.test(message)) {
           each.remove();

@@ -296,6 +296,7 @@ final class ReactorRunner implements Runner {
           perform(cell, () -> new Reaction.Stop(exit.reason()));
       case Signal.Stop(Pid from, ExitReason reason) ->
           perform(cell, () -> new Reaction.Stop(reason));
+      case Signal.Down down when cell.mailbox().isFlushed(down) -> true;
       case MonitorEvent event ->
           event.isFlushed() || perform(cell, () -> react(cell, event.body()));
       case SystemTask task -> {

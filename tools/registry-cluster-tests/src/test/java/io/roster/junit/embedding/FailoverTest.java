@@ -49,7 +49,7 @@ class FailoverTest {
     String before = cluster.nodeOf("locator");
 
     cluster.kill(before);
-    cluster.advance(Duration.ofSeconds(2)); // a child that stands by tries once a second
+    cluster.advance(Duration.ofSeconds(2)); // a child that stands by may have to try again
 
     ServerRef<Where> locator = cluster.node().names().ref("locator");
     String after = locator.call(Where::new);
