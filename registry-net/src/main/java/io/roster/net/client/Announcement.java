@@ -1,5 +1,7 @@
 package io.roster.net.client;
 
+import java.util.concurrent.TimeUnit;
+import com.google.common.base.Stopwatch;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.roster.core.internal.log.Loggers;
@@ -21,7 +23,7 @@ import org.slf4j.Logger;
 public final class Announcement implements AutoCloseable {
   private static final Logger LOG = Loggers.of(Announcement.class);
 
-  /** A wait on the node would be granted with the metadata from its start. */
+  /** The least pause between attempts that find another owner, whom a watch may not show. */
   private static final Duration TAKEN_RETRY = Duration.ofMillis(250);
 
   private record Registered(Lease lease, Map<String, String> metadata) {}
@@ -37,8 +39,18 @@ public final class Announcement implements AutoCloseable {
   /** While a request is on its way, the nodes may have other metadata than {@link #registered}. */
   private volatile boolean isSending;
 
-  /** The attempts in a row that found another owner. Confined to the keeper's thread. */
-  private long timesTaken;
+  // Confined to the keeper's thread.
+
+  /** Runs while the attempts find another owner. */
+  private final Stopwatch taken = Stopwatch.createUnstarted();
+
+  private boolean hasWarned;
+
+  /**
+   * Follows the name while it has another owner. A wait on the node would be granted with the
+   * metadata from its start.
+   */
+  private @Nullable LiveNames owner;
 
   Announcement(
       LeaseKeeper keeper,
@@ -62,6 +74,7 @@ public final class Announcement implements AutoCloseable {
   public void update(Map<String, String> metadata) {
     checkState(!keeper.isStopping(), "announcement %s: it has ended", name);
     latest = EarlyChecks.metadata(metadata);
+    keeper.changes.signal(); // it may undo an update that has failed
     wakeUp.offer(true);
   }
 
@@ -88,7 +101,7 @@ public final class Announcement implements AutoCloseable {
    *     may not own the name
    */
   public boolean awaitRegistered(Duration timeout) throws InterruptedException {
-    return Waits.poll(this::isUpToDate, this::isHopeless, RegistryCalls.POLL, timeout);
+    return keeper.changes.await(this::isUpToDate, this::isHopeless, timeout);
   }
 
   private boolean isUpToDate() {
@@ -110,12 +123,16 @@ public final class Announcement implements AutoCloseable {
   /** Returns when the lease has ended. */
   void keepRegistered(Lease lease) throws InterruptedException {
     var unused = lease.ended().thenRun(() -> wakeUp.offer(true));
-    while (lease.isAlive() && !keeper.isStopping()) {
-      if (isUpToDate()) {
-        wakeUp.take();
-      } else {
-        register(lease);
+    try {
+      while (lease.isAlive() && !keeper.isStopping()) {
+        if (isUpToDate()) {
+          wakeUp.take();
+        } else {
+          register(lease);
+        }
       }
+    } finally {
+      stopFollowing();
     }
   }
 
@@ -128,15 +145,18 @@ public final class Announcement implements AutoCloseable {
       keeper.onSuccess();
       if (isGranted) {
         registered = new Registered(lease, sent.get());
-        timesTaken = 0;
+        taken.reset();
+        hasWarned = false;
+        stopFollowing();
       }
       isSending = false;
+      keeper.changes.signal();
       if (!isGranted) {
-        onTaken();
-        Thread.sleep(TAKEN_RETRY);
+        awaitRelease(lease);
       }
     } catch (IllegalStateException | IllegalArgumentException e) {
       isSending = false;
+      keeper.changes.signal();
       // A refused update must not cost the name, so the lease goes on.
       if (lease.isAlive()) {
         keeper.onFailure(e);
@@ -145,10 +165,36 @@ public final class Announcement implements AutoCloseable {
     }
   }
 
+  private void awaitRelease(Lease lease) throws InterruptedException {
+    if (!taken.isRunning()) {
+      taken.start();
+    }
+    if (owner == null) {
+      owner = new LiveNames(keeper.calls, name, unused -> wakeUp.offer(true));
+    }
+    LiveNames names = owner;
+    Thread.sleep(TAKEN_RETRY);
+    long nanos = nanosUntilWarning();
+    while (names.isCurrent() && names.get(name).isPresent() && lease.isAlive()) {
+      var unused = wakeUp.poll(nanos, TimeUnit.NANOSECONDS);
+      nanos = nanosUntilWarning();
+    }
+  }
+
   /** Warns once, when the name of a crashed predecessor would long have expired. */
-  private void onTaken() {
-    if (++timesTaken == 2 * timeToLive.dividedBy(TAKEN_RETRY)) {
+  private long nanosUntilWarning() {
+    long nanos = timeToLive.multipliedBy(2).minus(taken.elapsed()).toNanos();
+    if (nanos <= 0 && !hasWarned) {
+      hasWarned = true;
       LOG.warn("announcement {} keeps waiting: the name has another owner", name);
+    }
+    return hasWarned ? Long.MAX_VALUE : nanos;
+  }
+
+  private void stopFollowing() {
+    if (owner != null) {
+      owner.close();
+      owner = null;
     }
   }
 

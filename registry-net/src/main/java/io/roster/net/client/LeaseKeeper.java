@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import io.roster.net.internal.StateChanges;
 import io.roster.core.internal.log.Loggers;
 import java.time.Duration;
 import java.util.Arrays;
@@ -32,7 +33,10 @@ final class LeaseKeeper {
   /** Completes when the last lease is closed. */
   final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
-  private final RegistryCalls calls;
+  /** Signalled at each failure and at the stop. A term may use it for its own state too. */
+  final StateChanges changes = new StateChanges();
+
+  final RegistryCalls calls;
   private final String subject;
   private final Supplier<Lease> leases;
   private volatile @Nullable Thread thread;
@@ -87,6 +91,7 @@ final class LeaseKeeper {
       LOG.warn("{} tries again: {}", subject, next.getMessage());
     }
     failure = next;
+    changes.signal();
   }
 
   void onSuccess() {
@@ -108,6 +113,7 @@ final class LeaseKeeper {
   /** Interrupts the term once, and returns {@link #stopped}. */
   CompletableFuture<?> stop() {
     if (!isStopping.getAndSet(true)) {
+      changes.signal();
       Thread running = thread;
       if (running != null && !running.equals(Thread.currentThread())) {
         running.interrupt();

@@ -57,7 +57,7 @@ public final class LiveNames implements AutoCloseable {
 
   /** Waits until the copy is current. Returns false after the timeout, or if it is closed. */
   public boolean awaitCurrent(Duration timeout) throws InterruptedException {
-    return Waits.poll(this::isCurrent, watch::isClosed, RegistryCalls.POLL, timeout);
+    return watch.changes.await(this::isCurrent, watch::isClosed, timeout);
   }
 
   /** Stops following the names. The entries stay readable. */
@@ -92,6 +92,7 @@ public final class LiveNames implements AutoCloseable {
       names.forEach(entry -> next.put(entry.name(), entry));
       entries = next;
       isSynced = true;
+      watch.changes.signal();
       changed();
     }
 

@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import io.roster.net.internal.StateChanges;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -37,6 +38,9 @@ public final class NameWatch implements AutoCloseable {
      */
     default void onOutdated() {}
   }
+
+  /** Signalled at the close. A listener may use it for its own state too. */
+  final StateChanges changes = new StateChanges();
 
   private final RegistryCalls calls;
   private final NameReader reader;
@@ -150,6 +154,7 @@ public final class NameWatch implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    changes.signal();
     calls.forget(this);
     reader.close();
   }

@@ -40,7 +40,6 @@ final class RegistryCalls {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   static final Duration RETRY = Duration.ofMillis(100);
-  static final Duration POLL = Duration.ofMillis(5);
 
   private static final int MANY = 100;
   private static final Duration SETTLING_EACH = Duration.ofMillis(5);

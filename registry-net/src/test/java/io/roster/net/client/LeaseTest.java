@@ -694,6 +694,27 @@ class LeaseTest extends ScriptedNodeCase {
   }
 
   @Test
+  void an_announcement_asks_again_only_when_a_watch_misses_the_other_owner() throws Exception {
+    var connection = new CompletableFuture<Result>();
+    replies.put(Acquire.class, completedFuture(reply(new RegistryReply.Taken(OWNER))));
+    replies.put(Poll.class, snapshotOf("x"));
+    replies.put(PollAll.class, connection);
+    try (var announcement = registry().announce("x", Map.of())) {
+      await().atMost(WAIT).until(() -> count(PollAll.class) == 1);
+      long attempts = count(Acquire.class);
+      assertThat(announcement.awaitRegistered(Duration.ofMillis(600))).isFalse();
+      assertThat(count(Acquire.class)).isLessThanOrEqualTo(attempts + 1);
+
+      replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
+      replies.put(Poll.class, snapshotOf("x2"));
+      replies.put(PollAll.class, new CompletableFuture<>());
+      connection.complete(LOST);
+
+      assertThat(announcement.awaitRegistered(WAIT)).isTrue();
+    }
+  }
+
+  @Test
   void an_announcement_and_an_election_wait_for_the_cluster() throws Exception {
     ClusterRegistry registry = registry();
     replies.put(Open.class, completedFuture(LOST));

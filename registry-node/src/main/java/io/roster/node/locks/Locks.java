@@ -60,9 +60,6 @@ public final class Locks {
   private static final String STOPPING = "this node is stopping";
   private static final String LOST = "this node was cut off from the majority";
 
-  /** How often a waiter checks whether its node is stopping. */
-  private static final long CHECK_NANOS = 1_000_000_000L;
-
   private final ProcessSystem system;
   private final GlobalNames names;
   private final LockSide side;
@@ -91,7 +88,12 @@ public final class Locks {
     gate = StartGate.of(system);
     held = LockHolders.of(system);
     lines = LineHost.of(system);
-    side.onChange(() -> alarms.forEach(Semaphore::release));
+    side.onChange(this::wakeAll);
+    held.onRefusing(this::wakeAll);
+  }
+
+  private void wakeAll() {
+    alarms.forEach(Semaphore::release);
   }
 
   /** Takes the lock if it is free. Waits for the name store, but not for another holder. */
@@ -230,7 +232,7 @@ public final class Locks {
           }
           lines.send(new LineInput.Missed(id));
         } else {
-          var _ = alarm.tryAcquire(Math.min(left, CHECK_NANOS), TimeUnit.NANOSECONDS);
+          var _ = alarm.tryAcquire(left, TimeUnit.NANOSECONDS);
           result = names.whereis(wanted.name()).isPresent() ? new LockResult.Busy<>() : result;
         }
       }

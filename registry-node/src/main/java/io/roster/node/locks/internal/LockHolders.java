@@ -1,5 +1,6 @@
 package io.roster.node.locks.internal;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
@@ -34,6 +35,7 @@ public final class LockHolders implements AutoCloseable {
   private final Set<Pid> pids = ConcurrentHashMap.newKeySet();
   private volatile Predicate<Owned> refused = _ -> false;
   private volatile boolean isClosed;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   private LockHolders(ProcessSystem system) {
     this.system = system;
@@ -69,6 +71,16 @@ public final class LockHolders implements AutoCloseable {
     return isClosed || refused.test(lock);
   }
 
+  /** Calls {@code listener} when {@link #refuses} may have become true. It must not block. */
+  public void onRefusing(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  private void refuse(Predicate<Owned> locks) {
+    refused = locks;
+    listeners.forEach(Runnable::run);
+  }
+
   public Set<Pid> pids() {
     return Set.copyOf(pids);
   }
@@ -85,7 +97,7 @@ public final class LockHolders implements AutoCloseable {
     var busy = new HashSet<>(held.keySet());
     busy.removeIf(lock -> exceptOwners.contains(lock.owner));
     Set<ProcessName> names = busy.stream().map(Owned::name).collect(Collectors.toSet());
-    refused = lock -> names.contains(lock.name);
+    refuse(lock -> names.contains(lock.name));
     poll(
         timeout,
         () -> {
@@ -97,9 +109,9 @@ public final class LockHolders implements AutoCloseable {
 
   /** Waits for the last owners, and refuses all others for good. */
   public void awaitAll(Duration timeout, Set<?> exceptOwners) {
-    refused =
+    refuse(
         lock ->
-            held.keySet().stream().noneMatch(it -> it.owner.equals(lock.owner) && !it.equals(lock));
+            held.keySet().stream().noneMatch(it -> it.owner.equals(lock.owner) && !it.equals(lock)));
     Supplier<List<Owned>> busy =
         () ->
             held.keySet().stream()
@@ -128,5 +140,6 @@ public final class LockHolders implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    listeners.forEach(Runnable::run);
   }
 }

@@ -103,7 +103,7 @@ public final class Majority {
     return MajorityList.isMajority(nodes, list());
   }
 
-  /** See {@link Tenure#onChange}. */
+  /** See {@link Tenure#onChange}. A change of {@link #absent} counts too. */
   public Runnable onChange(Runnable listener) {
     return tenure.onChange(listener);
   }

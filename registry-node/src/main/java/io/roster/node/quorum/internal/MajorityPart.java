@@ -150,7 +150,10 @@ final class MajorityPart {
       case MajorityEffect.Store(var memory) -> file.ifPresent(it -> write(it, memory));
       case MajorityEffect.Send send when needsDisk(send.message()) -> waiting.add(send);
       case MajorityEffect.Send send -> send(transport, send);
-      case MajorityEffect.Absent(var nodes) -> absent = nodes;
+      case MajorityEffect.Absent(var nodes) -> {
+ absent = nodes;
+ tenure.tellListeners();
+ }
       case MajorityEffect.Recovering next -> recovering = next;
       case MajorityEffect.ShareLocks(var then) -> {
         sharing = then;

@@ -147,6 +147,10 @@ public final class Tenure {
     this.beginLeave = beginLeave;
   }
 
+  void tellListeners() {
+    listeners.forEach(listener -> system.guarded("a listener of the quorum", listener));
+  }
+
   /** Does what both kinds of host do with an effect of their machine. */
   void perform(TenureEffect effect) {
     switch (effect) {
@@ -156,7 +160,7 @@ public final class Tenure {
       case TenureEffect.Left() -> left.complete(true);
       case TenureEffect.Publish(var next) -> {
         status = next;
-        listeners.forEach(listener -> system.guarded("a listener of the quorum", listener));
+        tellListeners();
       }
       case TenureEffect.Send _, TenureEffect.WarnOwners _ -> {}
     }
