@@ -56,6 +56,10 @@ final class ShardBalancer {
   private final Handovers handovers;
   private final ShardEnvironment host;
   private final NodeId self;
+  // Apart, so that blocked moves do not delay a failover.
+  private final PostponedShards openings = new PostponedShards();
+  private final PostponedShards moves = new PostponedShards();
+
   private long changedNanos;
   private long tickedNanos;
 
@@ -119,13 +123,29 @@ final class ShardBalancer {
     if (incompleteNanos.isPresent() && placement.isComplete()) {
       incompleteNanos = OptionalLong.empty();
     }
-    if (host.side().mayOpen() && sync.hasRead() && lifecycle.hasUnreviewed() && mayPlace(now)) {
+    boolean hasWork = lifecycle.hasUnreviewed() || !openings.isEmpty() || !moves.isEmpty();
+    if (host.side().mayOpen() && sync.hasRead() && hasWork && mayPlace(now)) {
+      List<ShardId> due = lifecycle.takeUnreviewed();
+      for (PostponedShards postponed : List.of(openings, moves)) {
+        due.forEach(postponed::remove);
+        postponed.retry(this::reconcile);
+      }
       Map<Boolean, List<ShardId>> byUrgency =
-          lifecycle.takeUnreviewed().stream().collect(Collectors.partitioningBy(this::isUrgent));
+          due.stream().collect(Collectors.partitioningBy(this::isUrgent));
       Stream.of(true, false)
           .flatMap(it -> byUrgency.getOrDefault(it, List.of()).stream())
           .filter(it -> !reconcile(it))
-          .forEach(lifecycle::review);
+          .forEach(this::postpone);
+    }
+  }
+
+  private void postpone(ShardId id) {
+    if (shards.find(id).isEmpty()) {
+      openings.add(id);
+    } else if (placement.isAside(self)) {
+      lifecycle.review(id); // each tick sorts them by urgency
+    } else {
+      moves.add(id);
     }
   }
 
