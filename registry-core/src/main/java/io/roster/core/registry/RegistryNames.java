@@ -1,8 +1,8 @@
 package io.roster.core.registry;
 
-import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.registry.UniqueRegistry.Claim;

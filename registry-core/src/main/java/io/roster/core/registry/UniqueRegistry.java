@@ -1,9 +1,9 @@
 package io.roster.core.registry;
 
-import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.carrier.Carriers;
+import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.internal.process.HeldKeys;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Via;

@@ -1,20 +1,20 @@
 package io.roster.core.supervisor;
 
-import io.roster.core.process.StartName;
-import io.roster.core.naming.Via;
-import io.roster.core.internal.supervisor.ChildWaits;
-import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.internal.process.StartPromise;
+import io.roster.core.internal.supervisor.ChildWaits;
 import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.core.internal.supervisor.DownSupervisors;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.internal.supervisor.RestartScope;
 import io.roster.core.internal.supervisor.TakenNames;
+import io.roster.core.naming.Via;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.StartName;
 import io.roster.core.process.StartName.NameNotTaken;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.StartResult;

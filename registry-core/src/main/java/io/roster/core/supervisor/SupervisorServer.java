@@ -1,9 +1,9 @@
 package io.roster.core.supervisor;
 
-import io.roster.core.internal.supervisor.ChildWaits;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.ExitOrigin;
+import io.roster.core.internal.supervisor.ChildWaits;
 import io.roster.core.internal.supervisor.DownSupervisors;
 import io.roster.core.internal.supervisor.RestartScope;
 import io.roster.core.process.ProcessContext;

@@ -1,13 +1,5 @@
 package io.roster.core.process;
 
-import io.roster.core.server.ServerSignal;
-import io.roster.core.server.Next;
-import io.roster.core.server.Init;
-import io.roster.core.server.GenServer;
-import io.roster.core.support.Probe;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Named;
@@ -17,14 +9,22 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 import io.roster.core.naming.Registration;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.support.LocalNode;
+import io.roster.core.support.Probe;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class MonitorsTest {

@@ -1,15 +1,14 @@
 package io.roster.net.client;
 
-import java.util.concurrent.TimeUnit;
-import com.google.common.base.Stopwatch;
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.base.Stopwatch;
 import io.roster.core.internal.log.Loggers;
-import io.roster.net.internal.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.roster.net.client;
 
-import io.roster.net.internal.StateChanges;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.internal.StateChanges;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;

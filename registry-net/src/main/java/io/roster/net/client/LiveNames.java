@@ -3,7 +3,6 @@ package io.roster.net.client;
 import static java.util.Objects.requireNonNull;
 
 import io.roster.core.internal.log.Loggers;
-import io.roster.net.internal.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.roster.net.client;
 
-import io.roster.net.internal.StateChanges;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.internal.StateChanges;
 import io.roster.net.wire.RegistryRequest.AfterSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.roster.node.names;
 
-import io.roster.core.internal.hook.WatchedNames;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Streams;
@@ -8,6 +7,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.internal.named.NameCalls;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;

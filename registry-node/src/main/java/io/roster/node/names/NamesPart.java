@@ -1,9 +1,9 @@
 package io.roster.node.names;
 
-import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;

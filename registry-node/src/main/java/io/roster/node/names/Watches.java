@@ -1,15 +1,14 @@
 package io.roster.node.names;
 
-import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.internal.log.Loggers;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.table.PrefixIndex;
 import io.roster.node.names.internal.table.UpdateListener;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

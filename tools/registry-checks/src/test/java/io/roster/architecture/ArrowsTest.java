@@ -312,7 +312,12 @@ class ArrowsTest {
                   "internal.scheduler")),
           Map.entry(
               "internal.supervisor",
-              apiAnd("internal.log", "internal.named", "internal.process", "internal.report")),
+              apiAnd(
+                  "internal.hook",
+                  "internal.log",
+                  "internal.named",
+                  "internal.process",
+                  "internal.report")),
           Map.entry(
               "internal.named", apiAnd("internal.hook", "internal.process", "internal.scheduler")),
           Map.entry("server", apiAnd("internal.hook", "internal.named", "internal.process")),
@@ -329,7 +334,10 @@ class ArrowsTest {
               "partition",
               Set.of("identity", "signal", "naming", "process", "server", "supervisor")),
           Map.entry("machine", apiAnd("server", "supervisor")),
-          Map.entry("registry", apiAnd("internal.hook", "internal.process", "internal.carrier")));
+          Map.entry(
+              "registry",
+              apiAnd(
+                  "internal.collection", "internal.hook", "internal.process", "internal.carrier")));
 
   private static Set<String> apiAnd(String... others) {
     return union(API, others);

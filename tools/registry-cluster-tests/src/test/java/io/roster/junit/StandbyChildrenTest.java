@@ -1,21 +1,21 @@
 package io.roster.junit;
 
-import io.roster.core.signal.ExitReason;
-import io.roster.core.identity.Pid;
-import java.util.List;
-import java.util.Map;
 import static io.roster.junit.Difference.GRANTS_IN_A_SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.core.naming.Via;
+import io.roster.core.signal.ExitReason;
 import io.roster.core.supervisor.ChildSpec;
 import io.roster.core.supervisor.DynamicSupervisor;
 import io.roster.core.supervisor.Restart;
 import io.roster.node.RosterNode;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)

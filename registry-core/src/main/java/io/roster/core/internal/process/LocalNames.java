@@ -1,9 +1,9 @@
 package io.roster.core.internal.process;
 
-import io.roster.core.internal.hook.WatchedNames;
-import io.roster.core.internal.collection.KeyedListeners;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.collection.KeyedListeners;
+import io.roster.core.internal.hook.WatchedNames;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.roster.core.internal.process;
 
-import io.roster.core.signal.Signal;
-import io.roster.core.identity.Ref;
-import java.util.HashSet;
-import java.util.Set;
 import static java.lang.invoke.ConstantBootstraps.fieldVarHandle;
 import static java.lang.invoke.MethodHandles.lookup;
 
+import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.MessageSampler;
+import io.roster.core.signal.Signal;
 import java.lang.invoke.VarHandle;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.roster.node.locks.internal;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -111,7 +111,8 @@ public final class LockHolders implements AutoCloseable {
   public void awaitAll(Duration timeout, Set<?> exceptOwners) {
     refuse(
         lock ->
-            held.keySet().stream().noneMatch(it -> it.owner.equals(lock.owner) && !it.equals(lock)));
+            held.keySet().stream()
+                .noneMatch(it -> it.owner.equals(lock.owner) && !it.equals(lock)));
     Supplier<List<Owned>> busy =
         () ->
             held.keySet().stream()

@@ -151,9 +151,9 @@ final class MajorityPart {
       case MajorityEffect.Send send when needsDisk(send.message()) -> waiting.add(send);
       case MajorityEffect.Send send -> send(transport, send);
       case MajorityEffect.Absent(var nodes) -> {
- absent = nodes;
- tenure.tellListeners();
- }
+        absent = nodes;
+        tenure.tellListeners();
+      }
       case MajorityEffect.Recovering next -> recovering = next;
       case MajorityEffect.ShareLocks(var then) -> {
         sharing = then;
