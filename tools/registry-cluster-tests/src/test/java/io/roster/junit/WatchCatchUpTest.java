@@ -1,6 +1,7 @@
 package io.roster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -14,8 +15,8 @@ import io.roster.net.wire.RegistryWire;
 import io.roster.node.RosterNode;
 import io.roster.node.leases.internal.ClientRegistrySession;
 import io.roster.node.leases.internal.NameDirectory;
-import io.roster.node.leases.internal.NameFeed;
 import io.roster.node.leases.internal.RegistryService;
+import io.roster.node.leases.internal.SharedWatches;
 import io.roster.node.raftregistry.internal.handover.Handover;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 
@@ -64,14 +66,13 @@ class WatchCatchUpTest {
 
   @ModeTest
   void a_node_that_cannot_catch_up_refuses_watches_until_it_has() {
-    NameDirectory directory = RegistryService.of(behind.system()).directory();
+    SharedWatches ofHttp = SharedWatchesTest.on(behind, new AtomicInteger());
 
     whileBehind(
         () -> {
           CompletableFuture<RegistryReply> ofClient = poll();
-          NameFeed ofHttp = directory.watch("", NameDirectory.ALL);
-          assertThat(assertDoesNotThrow(() -> ofHttp.next(Duration.ZERO)))
-              .isInstanceOf(RegistryReply.Failed.class);
+          assertThatThrownBy(() -> ofHttp.watch("", NameDirectory.ALL))
+              .isInstanceOf(SharedWatches.EndedException.class);
           assertThat(ofClient.join()).isInstanceOf(RegistryReply.Failed.class);
         });
 
@@ -103,12 +104,12 @@ class WatchCatchUpTest {
 
   @ModeTest
   void a_watch_of_the_http_port_has_the_name() throws Exception {
-    NameDirectory directory = RegistryService.of(behind.system()).directory();
+    SharedWatches watches = SharedWatchesTest.on(behind, new AtomicInteger());
     var snapshot =
         new FutureTask<>(
             () -> {
-              try (NameFeed feed = directory.watch("", NameDirectory.ALL)) {
-                return (Changes) feed.next(Duration.ZERO);
+              try (var watch = watches.watch("", NameDirectory.ALL)) {
+                return SharedWatchesTest.read(watch);
               }
             });
 
@@ -121,7 +122,7 @@ class WatchCatchUpTest {
               .until(() -> snapshot.isDone() || handler.getState() == Thread.State.WAITING);
         });
 
-    assertThat(snapshot.get().registered()).extracting(Entry::name).containsExactly("svc");
+    assertThat(snapshot.get()).isEqualTo("+svc synced ");
   }
 
   private void whileBehind(Runnable action) {

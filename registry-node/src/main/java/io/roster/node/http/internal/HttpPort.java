@@ -108,7 +108,9 @@ public final class HttpPort implements AutoCloseable {
     ticker = system.ticker();
     this.registry = registry;
     routes.addAll(messages.routes());
-    routes.addAll(new LookupRoutes(registry.directory(), registry.leases(), tokens).routes());
+    var lookups = new LookupRoutes(registry.directory(), registry.leases());
+    routes.addAll(lookups.routes());
+    routes.add(new WatchRoute(lookups, tokens, budget).route());
     routes.add(new PrometheusRoute(registry.directory(), this::sinceReady, grace).route());
     var leases = new HttpLeases(registry, LockSide.of(system));
     routes.addAll(
@@ -346,12 +348,10 @@ public final class HttpPort implements AutoCloseable {
       default -> {}
     }
     // An EventSource connects again after the end of a stream, but never after another status.
-    boolean isEvent = failure.status == 503 && LookupRoutes.asksForEvents(context, route);
+    boolean isEvent = failure.status == 503 && WatchRoute.asksForEvents(context, route);
     try {
       byte[] bytes =
-          isEvent
-              ? LookupRoutes.refusalAsEvent(context, failure)
-              : PortRequest.line(failure.body());
+          isEvent ? WatchRoute.refusalAsEvent(context, failure) : PortRequest.line(failure.body());
       context.status(isEvent ? 200 : failure.status).res().setContentLength(bytes.length);
       context.res().getOutputStream().write(bytes);
     } catch (IOException _) {

@@ -120,8 +120,12 @@ public final class HttpSocket {
 
   /** The connection of this request is never closed to make room for another. */
   public void trust(Context context) {
+    trusted.add(socketOf(context));
+  }
+
+  static EndPoint socketOf(Context context) {
     EndPoint end = endPoint(context);
-    trusted.add(end instanceof EndPoint.Wrapper tls ? tls.unwrap() : end);
+    return end instanceof EndPoint.Wrapper tls ? tls.unwrap() : end;
   }
 
   static EndPoint endPoint(Context context) {

@@ -115,7 +115,7 @@ record PortRequest(
 
   /** Writes a part of a stream, which cannot be refused and so must be small. */
   void write(byte[] bytes) throws IOException {
-    long held = ResponseBody.heapOf(bytes);
+    long held = bytes.length;
     Backlog backlog = backlogs.get();
     backlog.add(held);
     try {

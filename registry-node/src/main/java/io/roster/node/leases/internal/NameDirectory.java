@@ -333,30 +333,14 @@ public final class NameDirectory {
     return certainty.hasQuorum() ? BEHIND : Certainty.NO_QUORUM;
   }
 
-  /**
-   * Starts a watch within the {@code allowed} prefixes, which the caller must close. Blocks to
-   * {@link #catchUp}, and returns an ended feed if that fails.
-   */
+  /** Starts a watch within the {@code allowed} prefixes, which the caller must close. */
   public NameFeed watch(String prefix, List<String> allowed) {
-    String checked = RegistryInput.prefix(prefix);
-    boolean isCurrent = Waits.await(catchUp(), false);
-    NameFeed feed = watch(checked, allowed, WATCH_BYTES);
-    if (!isCurrent) {
-      feed.end(catchUpFailure());
-    }
-    return feed;
+    return watch(prefix, allowed, WATCH_BYTES);
   }
 
   NameFeed watch(String prefix, List<String> allowed, int bytes) {
     List<String> prefixes = within(prefix, allowed);
-    var feed =
-        new NameFeed(
-            budget,
-            names,
-            certainty,
-            new NameFeed.Snapshot(() -> claims(prefixes, ""), doubtOf(prefixes, "")),
-            turns,
-            this::unsubscribe);
+    NameFeed feed = newFeed(prefixes);
     synchronized (feed) { // an event can end the feed, which must find its subscription
       watches.take(bytes).ifPresentOrElse(feed::end, () -> subscribe(feed, prefixes, bytes));
     }
@@ -364,6 +348,16 @@ public final class NameDirectory {
       feed.end(LEAVING);
     }
     return feed;
+  }
+
+  /** A feed that gets no changes, and needs no closing. */
+  NameFeed snapshot(String prefix, List<String> allowed) {
+    return newFeed(within(prefix, allowed));
+  }
+
+  private NameFeed newFeed(List<String> prefixes) {
+    var snapshot = new NameFeed.Snapshot(() -> claims(prefixes, ""), doubtOf(prefixes, ""));
+    return new NameFeed(budget, names, certainty, snapshot, turns, this::unsubscribe);
   }
 
   private void subscribe(NameFeed feed, List<String> prefixes, int bytes) {

@@ -60,8 +60,8 @@ public final class NameFeed implements AutoCloseable {
   /** Confined to the reader. */
   private boolean isSynced;
 
-  /** Since when missing names are held back. Confined to the reader. */
-  private @Nullable Stopwatch doubt;
+  /** Since when missing names are held back. Only the reader writes it. */
+  private volatile @Nullable Stopwatch doubt;
 
   /** A large part of the snapshot is read with one of {@code turns}. */
   NameFeed(
@@ -77,7 +77,11 @@ public final class NameFeed implements AutoCloseable {
     this.snapshot = Suppliers.memoize(snapshot.claims::get);
     isSnapshotDoubted = snapshot.isDoubted;
     this.onEnd = onEnd;
-    room = new Allowance(budget, CHANGED_MAX, "unread changes of a watch");
+    room = roomForChanges(budget);
+  }
+
+  static Allowance roomForChanges(ByteBudget budget) {
+    return new Allowance(budget, CHANGED_MAX, "unread changes of a watch");
   }
 
   /**
@@ -87,15 +91,24 @@ public final class NameFeed implements AutoCloseable {
    *     ended
    */
   public RegistryReply next(Duration wait) throws InterruptedException {
-    if (!isSynced) {
+    return next(wait, PART_BYTES);
+  }
+
+  RegistryReply next(Duration wait, int bytesMax) throws InterruptedException {
+    if (isSynced) {
+      awaitChanges(wait);
+    } else {
       certainty.await(isSnapshotDoubted);
-    } else if (doubt != null) {
+    }
+    return read(bytesMax);
+  }
+
+  /** Waits until a {@link #read} after the snapshot may find something. */
+  void awaitChanges(Duration wait) throws InterruptedException {
+    if (doubt != null) {
       Thread.sleep(Certainty.POLL);
     }
-    if (isSynced) {
-      awaitUnread(wait);
-    }
-    return read(PART_BYTES);
+    awaitUnread(wait);
   }
 
   /** Like {@link #next}, but after the snapshot it does not block. */
@@ -104,7 +117,7 @@ public final class NameFeed implements AutoCloseable {
     if (failure != null) {
       return failure;
     }
-    RegistryReply part = isSynced ? certainChanges(bytesMax) : certainSnapshot();
+    RegistryReply part = isSynced ? certainChanges(bytesMax) : certainSnapshot(bytesMax);
     signalIfUnread();
     // The table of a node that stops loses names that still exist.
     return Objects.requireNonNullElse(failure(), part);
@@ -133,15 +146,15 @@ public final class NameFeed implements AutoCloseable {
     }
   }
 
-  private synchronized @Nullable Failed failure() {
+  synchronized @Nullable Failed failure() {
     return end;
   }
 
-  private RegistryReply certainSnapshot() {
+  private RegistryReply certainSnapshot(int bytesMax) {
     if (!maySnapshot()) {
       return giveUp();
     }
-    Changes part = readSnapshot();
+    Changes part = readSnapshot(bytesMax);
     return maySnapshot() ? part : giveUp();
   }
 
@@ -191,11 +204,11 @@ public final class NameFeed implements AutoCloseable {
     }
   }
 
-  private Changes readSnapshot() {
+  private Changes readSnapshot(int bytesMax) {
     Iterator<Claim> claims = snapshot.get();
     var entries = new ArrayList<>(take(claims, SMALL_BYTES));
     if (claims.hasNext()) {
-      entries.addAll(turns.take(() -> take(claims, PART_BYTES - SMALL_BYTES)));
+      entries.addAll(turns.take(() -> take(claims, bytesMax - SMALL_BYTES)));
     }
     isSynced = !claims.hasNext();
     return new Changes(entries, List.of(), isSynced);
