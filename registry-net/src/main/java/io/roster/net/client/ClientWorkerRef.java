@@ -33,8 +33,7 @@ record ClientWorkerRef<M>(
   @Override
   public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     var call = client.startCall(target(), declaredType, request, timeout);
-    return RosterClient.await(
-        call.result().thenApply(result -> client.replyOf(call, result, onFailure)));
+    return RosterClient.await(client.replyOf(call, onFailure));
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
 import io.roster.net.internal.Unloading;
 import io.roster.net.internal.Waits;
+import io.roster.net.internal.call.CallerFuture;
 import io.roster.net.internal.call.ClientPlatform;
 import io.roster.net.internal.call.DrilledRef;
 import io.roster.net.internal.call.InNodeLink;
@@ -86,6 +87,7 @@ import java.util.function.Supplier;
  * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
 public final class RosterClient implements Workers, ClusterRegistry, AutoCloseable {
+  private static final int LONG_REPLY_BYTES = 32 << 10;
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(30);
@@ -306,9 +308,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   public <R> CompletableFuture<CallResult<R>> callAsync(
       ClientTarget to, Function<ReplyTo<R>, ?> request, Duration timeout) {
     Call call = startCall(to, "", request, timeout);
-    return DrilledRef.watch(
-        to.recipient(),
-        call.result().thenApply(result -> replyOf(call, result, RosterClient::failed)));
+    return DrilledRef.watch(to.recipient(), replyOf(call, RosterClient::failed));
   }
 
   /** {@code workerType} is empty unless the recipient must be a declared worker of that type. */
@@ -327,6 +327,20 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   /** Turns a failure into the result of a call. */
   interface OnFailure {
     <R> CallResult<R> resultOf(Result.Failure failure);
+  }
+
+  /** A long reply is decoded on a thread of its own, so that heartbeats and renewals go on. */
+  <R> CompletableFuture<CallResult<R>> replyOf(Call call, OnFailure onFailure) {
+    var apart = new CallerFuture<CallResult<R>>();
+    return call.result()
+        .thenCompose(
+            result -> {
+              if (result instanceof Result.Reply reply && reply.value().size() > LONG_REPLY_BYTES) {
+                apart.complete(() -> replyOf(call, result, onFailure));
+                return apart.cancelling(call.cancel());
+              }
+              return CompletableFuture.completedFuture(replyOf(call, result, onFailure));
+            });
   }
 
   @SuppressWarnings("unchecked") // the ReplyTo fixed the type of the reply

@@ -34,7 +34,10 @@ public enum ClusterFeature {
   LOCKS_OF_LOST_LEASES(10),
 
   /** The log grants a lease of over a minute only once all voters have recorded its length. */
-  LONG_LEASES(10);
+  LONG_LEASES(10),
+
+  /** A publication names the process that has published it. */
+  PUBLISHERS(10);
 
   /** The version of the last release. Older nodes and clients are refused. */
   public static final int OLDEST = 9;

@@ -15,6 +15,9 @@ import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.decode.Decoded;
+import io.roster.net.internal.decode.MessageDecoder;
+import io.roster.net.internal.decode.MessageDecoder.Source;
 import io.roster.net.internal.remote.RemoteReport;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.Feature;
@@ -61,6 +64,7 @@ public final class Topics {
   private final ProcessSystem system;
   private final Transport transport;
   private final MessageTypes types;
+  private final MessageDecoder decoder;
   private final PublicationTap tap;
   private final DuplicateRegistry<String, Boolean> subscribers;
   private final TopicListeners listeners;
@@ -72,6 +76,7 @@ public final class Topics {
     this.system = system;
     this.transport = transport;
     this.types = types;
+    this.decoder = MessageDecoder.of(system);
     this.tap = PublicationTap.of(system);
     this.subscribers = new DuplicateRegistry<>(system);
     this.listeners = TopicListeners.of(system);
@@ -173,7 +178,7 @@ public final class Topics {
     } catch (CodecException e) {
       return new PublishResult.NotEncodable(String.valueOf(e.getMessage()));
     }
-    var lane = Lane.data(system.self().serial());
+    long publisher = system.self().serial();
     var result = new AtomicReference<@Nullable PublishResult>();
     // A worker delays all its output until its state is stored.
     ProcessRuntime.of(system)
@@ -181,7 +186,7 @@ public final class Topics {
             encoded,
             () -> {
               PublishResult sent =
-                  tap.numbered(serial -> sendToPeers(lane, topic, encoded, serial));
+                  tap.numbered(serial -> sendToPeers(publisher, topic, encoded, serial));
               if (!result.compareAndSet(null, sent)) {
                 onUnseen(topic, sent);
               }
@@ -199,14 +204,14 @@ public final class Topics {
     }
   }
 
-  private PublishResult sendToPeers(Lane lane, String topic, Encoded encoded, long serial) {
-    var publication = new Publication(topic, encoded.type(), encoded.value(), serial);
+  private PublishResult sendToPeers(long publisher, String topic, Encoded encoded, long serial) {
+    var publication = new Publication(topic, encoded.type(), encoded.value(), serial, publisher);
     notifyListeners(system.node(), publication);
     tap.onPublished(publication);
     var frame = new Frame(Feature.TOPICS, publication.encode());
     var missed = new HashMap<NodeName, Sent>();
     for (NodeId peer : transport.peers()) {
-      Sent sent = transport.send(peer.name(), lane, frame);
+      Sent sent = transport.send(peer.name(), Lane.data(publisher), frame);
       if (!(sent instanceof Sent.Queued)) {
         missed.put(peer.name(), sent);
       }
@@ -225,26 +230,33 @@ public final class Topics {
       var published = Publication.decode(frame.payload());
       transport.fanOut(count(published.topic()), () -> deliver(from, published));
     } catch (WireException e) {
-      report(from, e);
+      report(from, String.valueOf(e.getMessage()));
     }
   }
 
   private void deliver(NodeId from, Publication published) {
-    try {
-      notifyListeners(from, published);
-      if (subscribers.count(published.topic()) > 0) {
-        var _ =
-            subscribers.publish(
-                published.topic(),
-                types.decode(
-                    published.type(), published.value(), alias -> ReplyTo.of(system, alias)));
-      }
-    } catch (CodecException e) {
-      report(from, e);
+    notifyListeners(from, published);
+    if (subscribers.count(published.topic()) > 0) {
+      decoder.decode(
+          new Source(from, published.publisher()),
+          published.value().size(),
+          () ->
+              types.decode(published.type(), published.value(), alias -> ReplyTo.of(system, alias)),
+          decoded -> onDecoded(from, published.topic(), decoded));
     }
   }
 
-  private void report(NodeId from, Exception problem) {
-    system.report(new RemoteReport.BadSignal(from, String.valueOf(problem.getMessage())));
+  private void onDecoded(NodeId from, String topic, Decoded decoded) {
+    switch (decoded) {
+      case Decoded.Message message -> {
+        var _ = subscribers.publish(topic, message.value());
+      }
+      case Decoded.Invalid(String reason) -> report(from, reason);
+      case Decoded.NoRoom() -> listeners.budget().onDropped("topic " + topic);
+    }
+  }
+
+  private void report(NodeId from, String problem) {
+    system.report(new RemoteReport.BadSignal(from, problem));
   }
 }

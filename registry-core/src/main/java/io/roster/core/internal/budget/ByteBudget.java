@@ -199,8 +199,11 @@ public final class ByteBudget {
     return level <= share && level + overdraft.get() <= share + fullLimit;
   }
 
-  /** On a full heap, the common share ends at what is used. A lost update is repeated later. */
-  private long adjustLimit() {
+  /**
+   * Returns the limit for the heap as it is now. On a full heap, the common share ends at what is
+   * used. A lost update is repeated later.
+   */
+  public long adjustLimit() {
     long now = ticker.nowNanos();
     if (isHeapFull.getAsBoolean()) {
       loweredNanos = now;

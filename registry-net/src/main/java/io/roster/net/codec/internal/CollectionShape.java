@@ -36,7 +36,11 @@ public final class CollectionShape implements Shape {
   /** Creating a {@code CopyOnWriteArraySet} takes quadratic time. */
   private static final int COPY_ON_WRITE_SET_MAX = 256;
 
+  /** The entry of a set or a map. */
+  private static final int ENTRY_BYTES = 40;
+
   private final Class<?> declared;
+  private final int elementBytes;
   private final Class<?> keyType;
   private final ValueCodec keys;
   private final @Nullable ValueCodec values;
@@ -52,6 +56,11 @@ public final class CollectionShape implements Shape {
     this.declared = declared;
     this.keys = keys;
     this.values = values;
+    elementBytes =
+        values == null
+            ? Slots.heapBytesOf(keys, true)
+                + (Set.class.isAssignableFrom(declared) ? ENTRY_BYTES : 0)
+            : ENTRY_BYTES;
     keyType = keys instanceof EnumCodec constants ? constants.type() : Object.class;
     entry =
         values == null
@@ -181,7 +190,7 @@ public final class CollectionShape implements Shape {
     int skipped = in.skipped();
     if (entry != null) {
       Shape.expectWireType(WireFormat.WIRETYPE_LENGTH_DELIMITED, wireType);
-      in.countElement();
+      in.countElement(elementBytes);
       int start = in.begin();
       Object[] pair = entry.read(in);
       in.end(start);
@@ -190,13 +199,13 @@ public final class CollectionShape implements Shape {
     } else if (wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED && keys.wireType() != wireType) {
       int start = in.begin();
       while (!in.in().isAtEnd()) {
-        in.countElement();
+        in.countElement(elementBytes);
         partial.items.add(keys.read(in));
       }
       in.end(start);
     } else {
       Shape.expectWireType(keys.wireType(), wireType);
-      in.countElement();
+      in.countElement(elementBytes);
       partial.items.add(keys.read(in));
     }
     partial.hasSkipped |= in.skipped() != skipped;

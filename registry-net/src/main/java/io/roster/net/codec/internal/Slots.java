@@ -53,16 +53,41 @@ public final class Slots {
     }
   }
 
+  // Estimates of the heap.
+  private static final int HEADER_BYTES = 16;
+  private static final int FIELD_BYTES = 8;
+
+  /** An empty text, array or collection. */
+  private static final int CONTAINER_BYTES = 40;
+
   private final Slot[] slots;
+  private final int heapBytes;
   private final Map<Integer, Integer> indexByNumber = new HashMap<>();
   private final int numberMax;
 
   public Slots(List<Slot> slots) {
     numberMax = slots.stream().mapToInt(slot -> slot.number).max().orElse(0);
+    heapBytes = HEADER_BYTES + slots.stream().mapToInt(Slots::heapBytesOf).sum();
     this.slots = slots.toArray(Slot[]::new);
     for (int i = 0; i < slots.size(); i++) {
       indexByNumber.put(slots.get(i).number, i);
     }
+  }
+
+  private static int heapBytesOf(Slot slot) {
+    return slot.shape instanceof Shape.Single(ValueCodec codec)
+        ? heapBytesOf(codec, false)
+        : FIELD_BYTES + CONTAINER_BYTES;
+  }
+
+  /** The heap of a value and its field, without what its own reading counts. */
+  static int heapBytesOf(ValueCodec codec, boolean isBoxed) {
+    if (codec instanceof MessageBody || codec instanceof EnumCodec) {
+      return FIELD_BYTES;
+    }
+    return codec.wireType() == WireFormat.WIRETYPE_LENGTH_DELIMITED
+        ? FIELD_BYTES + CONTAINER_BYTES
+        : FIELD_BYTES + (isBoxed ? HEADER_BYTES : 0);
   }
 
   public Slot get(int index) {
@@ -80,6 +105,7 @@ public final class Slots {
 
   /** Reads up to the end of the message, and returns a value for each slot. */
   public Object[] read(WireReader in) throws CodecException, IOException {
+    in.countHeap(heapBytes);
     var values = new @Nullable Object[slots.length];
     for (int tag = in.in().readTag(); tag != 0; tag = in.in().readTag()) {
       int index = indexOf(WireFormat.getTagFieldNumber(tag));

@@ -25,6 +25,10 @@ public final class WireReader {
   private int depth;
   private int elements;
   private int skipped;
+
+  /** The heap of the objects that the {@link DecodeMeter} does not know of yet. */
+  private long unmeteredBytes;
+
   private final Source source;
   private @Nullable Map<Integer, Object> shared;
   private @Nullable AliasCheck aliasCheck;
@@ -138,7 +142,18 @@ public final class WireReader {
     }
   }
 
-  void countElement() throws CodecException {
+  /** Counts the estimated heap of objects that are about to be made. */
+  public void countHeap(long heapBytes) throws CodecException {
+    unmeteredBytes += heapBytes;
+    if (unmeteredBytes >= DecodeMeter.STEP_BYTES) {
+      long step = unmeteredBytes;
+      unmeteredBytes = 0;
+      DecodeMeter.add(step);
+    }
+  }
+
+  void countElement(int heapBytes) throws CodecException {
+    countHeap(heapBytes);
     if (isLimited()) {
       requireElements(++elements);
     }

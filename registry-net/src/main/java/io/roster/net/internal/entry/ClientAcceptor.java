@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.decode.MessageDecoder;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.ClientPort.ClientSession;
@@ -36,6 +37,7 @@ public final class ClientAcceptor {
   final ProcessSystem system;
   final TopicListeners listeners;
   final MessageTypes types;
+  final MessageDecoder decoder;
   final NameResolver names;
   final Part part;
   final Function<ClientSession, RegistrySession> registry;
@@ -60,6 +62,7 @@ public final class ClientAcceptor {
     this.system = system;
     this.listeners = listeners;
     this.types = types;
+    this.decoder = MessageDecoder.of(system);
     this.names = names;
     this.part = Part.start(system, "clients");
     this.casts = new CastChecks(system, types);

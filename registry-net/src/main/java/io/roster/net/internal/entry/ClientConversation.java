@@ -3,6 +3,7 @@ package io.roster.net.internal.entry;
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.Weight;
@@ -179,17 +180,21 @@ final class ClientConversation {
   }
 
   /** By recipient, so that a client's requests to others go on. */
-  private @Nullable Charge charge(Recipient to, long bytes) {
-    if (pending.size() >= PENDING_MAX) {
-      memory.onRefused();
-      return null;
-    }
+  static Backlog requestsTo(Recipient to, ByteBudget memory) {
     Object name =
         switch (to) {
           case Recipient.Global(var global) -> global;
           case Recipient.At(var destination) -> destination;
         };
-    Charge charge = memory.named("requests", name).tryCharge(Weight.ofBytes(bytes));
+    return memory.named("requests", name);
+  }
+
+  private @Nullable Charge charge(Recipient to, long bytes) {
+    if (pending.size() >= PENDING_MAX) {
+      memory.onRefused();
+      return null;
+    }
+    Charge charge = requestsTo(to, memory).tryCharge(Weight.ofBytes(bytes));
     if (charge != null && uncharged == SAMPLE) {
       uncharged = 0;
     }

@@ -77,7 +77,7 @@ public final class ClientRebalancer {
   public static void start(ClientAcceptor acceptor, NettyTransport links, Node node) {
     var rebalancer = new ClientRebalancer(acceptor, links, node);
     acceptor.rebalancer = rebalancer;
-    rebalancer.rounds.listen();
+    rebalancer.rounds.listen(acceptor.decoder);
     var unused = acceptor.part.after(PERIOD, rebalancer::tick);
   }
 

@@ -2,10 +2,11 @@ package io.roster.net.internal.entry;
 
 import static java.util.Objects.requireNonNull;
 
-import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.Charge;
+import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
@@ -19,6 +20,9 @@ import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.internal.call.SendOrder;
+import io.roster.net.internal.decode.Decoded;
+import io.roster.net.internal.decode.MessageDecoder;
+import io.roster.net.internal.decode.MessageDecoder.Source;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -63,6 +67,9 @@ final class Delivery {
   private int retries;
   private boolean cancelled;
   private @Nullable Request current;
+
+  /** For the objects of a call's message, which its server may hold until it replies. */
+  private @Nullable Charge objects;
 
   Delivery(
       ClientAcceptor node,
@@ -148,35 +155,88 @@ final class Delivery {
   }
 
   private void forwardInOrder(Destination to) {
-    requireNonNull(ticket).send(to, () -> forward(to), true);
+    Request request = message.isCall() ? newRequest() : null;
+    var encoded =
+        new Encoded(
+            message.type(), message.value(), Optional.ofNullable(request).map(Request::alias));
+    int size = message.value().size();
+    var asEncoded = new Decoded.Message(encoded, size);
+    Consumer<Decoded.Message> forward =
+        body -> requireNonNull(ticket).send(to, () -> forward(to, request, body), true);
+    if (!isDecodedHere(to)) {
+      forward.accept(asEncoded);
+      return;
+    }
+    // The ticket keeps the order, so the source only lets the recipients take turns.
+    node.decoder.decode(
+        new Source(system.node(), message.to().hashCode(), () -> this),
+        size,
+        () -> node.types.decodeFromClient(encoded, system),
+        decoded -> {
+          switch (decoded) {
+            case Decoded.Message body when route == null || body.heapBytes() > size -> {
+              chargeObjects(body.heapBytes() - size);
+              forward.accept(body);
+            }
+            case Decoded.Invalid(String reason) when route == null ->
+                fail(new CallFailure.NotEncodable(reason));
+            case Decoded.NoRoom() -> fail(new CallFailure.Overloaded(null, 0));
+            default -> forward.accept(asEncoded);
+          }
+        });
   }
 
-  private void forward(Destination to) {
+  private synchronized Request newRequest() {
+    current = Request.of(system).withTrace(span.traceparent());
+    return current;
+  }
+
+  /**
+   * A message for another node is forwarded without decoding. A worker's route decodes under the
+   * lock of the shard, which only a message with few objects may do.
+   */
+  private boolean isDecodedHere(Destination to) {
+    WorkerRoute byName = route;
+    return byName == null
+        ? to.nodeName().equals(system.node().name())
+        : message.value().size() >= MessageDecoder.SHORT_BYTES && byName.mayRunHere();
+  }
+
+  /** Replaces the charge of an earlier attempt. */
+  private synchronized void chargeObjects(long bytes) {
+    if (objects != null) {
+      objects.release();
+    }
+    objects =
+        bytes == 0
+            ? null
+            : ClientConversation.requestsTo(message.to(), node.listeners.budget())
+                .charge(Weight.ofBytes(bytes));
+  }
+
+  private void forward(Destination to, @Nullable Request request, Decoded.Message body) {
     try {
       if (isCancelled()) {
         fail(new CallFailure.NotSent("it expired while it waited for the recipient"));
-      } else if (message.isCall()) {
-        call(to);
+      } else if (request != null) {
+        call(to, request, body.value());
       } else {
-        send(to);
+        send(to, body);
       }
-    } catch (CodecException e) {
-      fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
       fail(new CallFailure.Unknown(e.toString()));
     }
   }
 
-  private void send(Destination to) throws CodecException {
-    var signal = new Signal.Message(body(to, Optional.empty())).withTrace(span.traceparent());
+  private void send(Destination to, Decoded.Message body) {
+    var signal = new Signal.Message(body.value()).withTrace(span.traceparent());
     WorkerRoute byName = route;
     if (byName != null) {
       byName.send(signal).ifPresentOrElse(this::fail, () -> finish(new Result.Delivered()));
       return;
     }
     var result =
-        SignalGateway.of(system)
-            .deliver(Pid.outside(system.node()), to, signal, message.value().size());
+        SignalGateway.of(system).deliver(Pid.outside(system.node()), to, signal, body.heapBytes());
     if (result instanceof SendResult.Delivered) {
       finish(new Result.Delivered());
     } else {
@@ -184,15 +244,7 @@ final class Delivery {
     }
   }
 
-  private void call(Destination to) throws CodecException {
-    var request = Request.of(system).withTrace(span.traceparent());
-    Object body;
-    try {
-      body = body(to, Optional.of(request.alias()));
-    } catch (CodecException e) {
-      request.cancel();
-      throw e;
-    }
+  private void call(Destination to, Request request, Object body) {
     // Only a failure that send() itself reports proves that nothing was sent.
     var sender = new AtomicReference<@Nullable Thread>(Thread.currentThread());
     request.whenDone(
@@ -207,28 +259,14 @@ final class Delivery {
                 onFailure(to, failure, !Thread.currentThread().equals(sender.get()));
           }
         });
-    synchronized (this) {
-      current = request;
-      if (cancelled) {
-        request.cancel();
-      }
-    }
     WorkerRoute byName = route;
-    if (byName != null && body instanceof Encoded encoded) {
+    if (byName != null) {
       sender.set(null);
-      byName.call(request.within(remaining()), encoded);
+      byName.call(request.within(remaining()), body);
     } else {
       request.within(remaining()).send(to, body);
       sender.set(null);
     }
-  }
-
-  /** A message for another node is forwarded without decoding. */
-  private Object body(Destination to, Optional<Alias> replyTo) throws CodecException {
-    var encoded = new Encoded(message.type(), message.value(), replyTo);
-    return route == null && to.nodeName().equals(system.node().name())
-        ? node.types.decodeFromClient(encoded, system)
-        : encoded;
   }
 
   private void reply(CallResult.Replied<?> replied) {
@@ -288,7 +326,16 @@ final class Delivery {
 
   private void finish(Result result) {
     requireNonNull(ticket).close();
+    release();
     respond.accept(result);
+  }
+
+  /** A request that was never sent still has its reply address. */
+  private synchronized void release() {
+    chargeObjects(0);
+    if (current != null && !current.isDone()) {
+      current.cancel();
+    }
   }
 
   private Duration remaining() {

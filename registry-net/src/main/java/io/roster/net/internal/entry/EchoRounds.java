@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.decode.MessageDecoder;
 import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.net.wire.EchoMessage;
 import io.roster.net.wire.EchoMessage.Echo;
@@ -53,8 +54,10 @@ final class EchoRounds {
     this.own = own;
   }
 
-  void listen() {
-    links.onEchoFrames((from, frame) -> part.execute(() -> receive(from, frame)));
+  void listen(MessageDecoder decoder) {
+    links.onEchoFrames(
+        (from, frame) ->
+            decoder.afterSignalsOf(from, () -> part.execute(() -> receive(from, frame))));
   }
 
   /**

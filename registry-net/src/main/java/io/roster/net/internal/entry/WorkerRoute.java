@@ -15,8 +15,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface WorkerRoute {
 
-  /** Sends a request that has a deadline. */
-  void call(Request request, Encoded message);
+  /** Sends a request that has a deadline. The message is decoded or {@link Encoded}. */
+  void call(Request request, Object message);
+
+  /** False if the worker is known to belong to another node. */
+  boolean mayRunHere();
 
   /** Measures a call that has taken so long on this node. */
   void onCallEnded(long nanos, CallResult<?> result);

@@ -2,6 +2,7 @@ package io.roster.net.internal.remote;
 
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
+import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -17,6 +18,9 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
+import io.roster.net.internal.decode.Decoded;
+import io.roster.net.internal.decode.MessageDecoder;
+import io.roster.net.internal.decode.MessageDecoder.Source;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -50,6 +54,7 @@ public final class RemoteSignals implements RemoteRouter {
   private final SignalGateway gateway;
   private final Transport transport;
   private final MessageTypes types;
+  private final MessageDecoder decoder;
   private final CrashDetails details;
   private final FullMailboxes full;
   private final ByteBudget budget;
@@ -63,6 +68,7 @@ public final class RemoteSignals implements RemoteRouter {
     this.transport = transport;
     this.types = types;
     this.budget = budget;
+    this.decoder = MessageDecoder.of(system);
     this.full = new FullMailboxes(system.timers());
     this.replies = alias -> ReplyTo.of(system, alias);
     this.details = new CrashDetails(system, types);
@@ -76,6 +82,7 @@ public final class RemoteSignals implements RemoteRouter {
     }
     var signals = new RemoteSignals(system, budget, transport, types);
     signals.gateway.connect(signals);
+    signals.decoder.follow(transport);
     transport.onLinks(Transport.LinkListener.of(node -> {}, signals.gateway::nodeDown));
     transport.onFrames(Feature.SIGNALS, signals::onFrame);
     return signals;
@@ -240,22 +247,45 @@ public final class RemoteSignals implements RemoteRouter {
 
   private void dispatch(NodeId peer, SignalEnvelope envelope) throws WireException {
     var from = new Pid(peer, envelope.from());
+    var source = new Source(peer, envelope.from(), () -> sharedLaneReceiver(envelope));
     switch (envelope.content()) {
-      case Content.Body body ->
-          onMessage(from, destination(envelope), body, envelope.traceparent());
-      case Content.Plain(Signal signal) -> onSignal(from, envelope, details.inbound(signal));
+      case Content.Body body -> {
+        Destination to = destination(envelope);
+        decoder.decode(
+            source,
+            body.value().size(),
+            () -> decode(to, body),
+            decoded -> onDecoded(from, to, body, envelope.traceparent(), decoded));
+      }
+      case Content.Plain(Signal.Down down) ->
+          decoder.inOrder(source, () -> gateway.deliver(from, (Signal.Down) details.inbound(down)));
+      case Content.Plain(Signal signal) -> {
+        Destination to = destination(envelope);
+        decoder.inOrder(
+            source,
+            () -> {
+              var unused = gateway.deliver(from, to, details.inbound(signal));
+            });
+      }
       case Content.Exited(Signal.Down down) ->
-          gateway.deliverExit(from, (Signal.Down) details.inbound(down));
-      case Content.Refusal refusal -> onRefusal(peer, refusal);
+          decoder.inOrder(
+              source, () -> gateway.deliverExit(from, (Signal.Down) details.inbound(down)));
+      case Content.Refusal refusal when envelope.from() == 0 -> onRefusal(peer, refusal);
+      case Content.Refusal refusal -> decoder.inOrder(source, () -> onRefusal(peer, refusal));
     }
   }
 
-  private void onSignal(Pid from, SignalEnvelope envelope, Signal signal) throws WireException {
-    if (signal instanceof Signal.Down down) {
-      gateway.deliver(from, down);
-    } else {
-      var unused = gateway.deliver(from, destination(envelope), signal);
+  /** All plain threads and clients of a node send as the process with the serial zero. */
+  private @Nullable Object sharedLaneReceiver(SignalEnvelope envelope) {
+    if (envelope.from() != 0 || envelope.to().isEmpty()) {
+      return null;
     }
+    return switch (envelope.to().get()) {
+      case Pid pid -> gateway.latest(pid);
+      case Named named ->
+          system.names().whereis(named.name()).<Object>map(pid -> pid).orElse(named);
+      case Alias alias -> alias;
+    };
   }
 
   private void onRefusal(NodeId peer, Content.Refusal refusal) {
@@ -299,14 +329,18 @@ public final class RemoteSignals implements RemoteRouter {
     return types.decode(body.type(), body.value(), replies);
   }
 
-  private void onMessage(Pid from, Destination to, Content.Body body, String traceparent) {
-    Object message;
-    try {
-      message = decode(to, body);
-    } catch (CodecException e) {
-      refuse(from, to, body, new SendResult.NotEncodable(String.valueOf(e.getMessage())));
-      return;
+  private void onDecoded(
+      Pid from, Destination to, Content.Body body, String traceparent, Decoded decoded) {
+    switch (decoded) {
+      case Decoded.Message message -> onMessage(from, to, body, traceparent, message);
+      case Decoded.Invalid(String reason) ->
+          refuse(from, to, body, new SendResult.NotEncodable(reason));
+      case Decoded.NoRoom() -> onOverloaded(from, to, body, new SendResult.Overloaded(to, 0));
     }
+  }
+
+  private void onMessage(
+      Pid from, Destination to, Content.Body body, String traceparent, Decoded.Message message) {
     // The caller's monitor has the id of its reply alias.
     Ref monitor = body.replyTo().map(alias -> new Ref(alias.node(), alias.id())).orElse(null);
     if (body.monitor() == CallMonitor.BEGINS && monitor != null) {
@@ -315,25 +349,28 @@ public final class RemoteSignals implements RemoteRouter {
       gateway.forgetMonitor(answered);
     }
     var arrived =
-        Signal.Message.withBudget(message, body.budgetMillis())
+        Signal.Message.withBudget(message.value(), body.budgetMillis())
             .withMonitor(monitor)
             .withTrace(traceparent);
-    switch (gateway.deliver(from, to, arrived, body.value().size())) {
+    switch (gateway.deliver(from, to, arrived, message.heapBytes())) {
       case SendResult.Delivered delivered -> {}
       // Dropped silently. A caller is notified by its monitor.
       case SendResult.NoSuchProcess noSuchProcess -> {}
       // The process has moved to an unreachable node. The message counts as lost in transit.
       case SendResult.ConnectionLost lost -> {}
-      case SendResult.Overloaded overloaded -> {
-        if (monitor == null) {
-          budget.onDropped(to);
-        }
-        if (monitor != null || full.shouldNotify(from.node(), to)) {
-          refuse(from, to, body, overloaded);
-        }
-      }
+      case SendResult.Overloaded overloaded -> onOverloaded(from, to, body, overloaded);
       case SendResult.TooLarge tooLarge -> refuse(from, to, body, tooLarge);
       case SendResult.NotEncodable notEncodable -> refuse(from, to, body, notEncodable);
+    }
+  }
+
+  private void onOverloaded(Pid from, Destination to, Content.Body body, SendResult why) {
+    boolean isAwaited = body.replyTo().isPresent() || to instanceof Alias;
+    if (!isAwaited) {
+      budget.onDropped(to);
+    }
+    if (isAwaited || full.shouldNotify(from.node(), to)) {
+      refuse(from, to, body, why);
     }
   }
 
@@ -344,7 +381,11 @@ public final class RemoteSignals implements RemoteRouter {
     }
     if (to instanceof Alias alias) {
       // The message is a reply, so the caller is on this node.
-      gateway.replyLost(alias, "the reply was refused: " + why);
+      gateway.replyLost(
+          alias,
+          why instanceof SendResult.Overloaded
+              ? Result.Failure.DROPPED_REPLY
+              : "the reply was refused: " + why);
       return;
     }
     // A server that has passed its caller's reply handle on has already run the call.

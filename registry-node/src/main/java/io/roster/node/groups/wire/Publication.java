@@ -5,7 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.net.wire.WireException;
 
 /** An encoded message, with the alias of its type, for the subscribers of a topic. */
-public record Publication(String topic, String type, ByteString value, long serial) {
+public record Publication(
+    String topic, String type, ByteString value, long serial, long publisher) {
 
   public ByteString encode() {
     return io.roster.proto.groups.Publication.newBuilder()
@@ -13,6 +14,7 @@ public record Publication(String topic, String type, ByteString value, long seri
         .setType(type)
         .setValue(value)
         .setSerial(serial)
+        .setPublisher(publisher)
         .build()
         .toByteString();
   }
@@ -21,7 +23,11 @@ public record Publication(String topic, String type, ByteString value, long seri
     try {
       var parsed = io.roster.proto.groups.Publication.parseFrom(frame);
       return new Publication(
-          parsed.getTopic(), parsed.getType(), parsed.getValue(), parsed.getSerial());
+          parsed.getTopic(),
+          parsed.getType(),
+          parsed.getValue(),
+          parsed.getSerial(),
+          parsed.getPublisher());
     } catch (InvalidProtocolBufferException e) {
       throw WireException.expected("a publication", e);
     }

@@ -33,7 +33,7 @@ class GroupsFuzzTest {
   void publications() {
     Fuzz.codec(
         List.of(
-            new Publication("t", "string", ByteString.copyFromUtf8("news"), 7)
+            new Publication("t", "string", ByteString.copyFromUtf8("news"), 7, 3)
                 .encode()
                 .toByteArray()),
         bytes -> Publication.decode(ByteString.copyFrom(bytes)),

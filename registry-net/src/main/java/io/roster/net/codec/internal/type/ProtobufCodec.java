@@ -87,6 +87,8 @@ public record ProtobufCodec(Parser<? extends MessageLite> parser, boolean isRecu
 
   @Override
   public Object readBody(WireReader in) throws CodecException, IOException {
+    // Its parser cannot be stopped, and does not tell what it makes.
+    in.countHeap(in.bytesLeft());
     var rest = CodedInputStream.newInstance(in.in().readRawBytes(in.bytesLeft()));
     if (!in.isLimited()) {
       rest.setRecursionLimit(Integer.MAX_VALUE);

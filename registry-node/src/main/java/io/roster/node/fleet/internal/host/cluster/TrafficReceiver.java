@@ -37,9 +37,11 @@ public record TrafficReceiver(
     switch (traffic) {
       case ShardTraffic.Letter letter -> envelopes.onLetter(from, letter);
       case ShardTraffic.Returned(var letter, boolean wasHandled) ->
-          envelopes.onReturned(letter, wasHandled);
+          envelopes.inOrder(from, letter.shard(), () -> envelopes.onReturned(letter, wasHandled));
       case ShardTraffic.Refusal refusal -> envelopes.onRefusal(refusal);
-      case ShardTraffic.Marker marker -> envelopes.onMarker(from, marker);
+      case ShardTraffic.Marker marker ->
+          envelopes.inOrder(
+              from, marker.ownership().shard(), () -> envelopes.onMarker(from, marker));
       case ShardTraffic.Names(boolean isFirst, boolean isLast, var updates) -> {
         // Not on the part: a reply may follow, and its receiver may look the name up.
         names.table.onReport(from, isFirst, isLast, heeded(from, updates));
@@ -61,6 +63,11 @@ public record TrafficReceiver(
                 node.onMessage(from, message);
                 names.onLinkUp(from);
               });
+      case ShardMessage.Forwarded message ->
+          envelopes.inOrder(
+              from,
+              message.ownership().shard(),
+              () -> loop.execute(() -> node.onMessage(from, message)));
       case ShardMessage message -> loop.execute(() -> node.onMessage(from, message));
     }
   }

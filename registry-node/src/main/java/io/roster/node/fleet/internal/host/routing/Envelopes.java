@@ -29,6 +29,9 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
+import io.roster.net.internal.decode.Decoded;
+import io.roster.net.internal.decode.MessageDecoder;
+import io.roster.net.internal.decode.MessageDecoder.Source;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
@@ -88,6 +91,7 @@ public final class Envelopes {
   private final WorkerNames names;
   private final ByteBudget memory;
   private final MessageTypes types;
+  private final MessageDecoder decoder;
   private final ReplyAddresses replies;
   private final Map<ProcessName, CallFailure> full = new ConcurrentHashMap<>();
   private final LogLimit warnings = LogLimit.everySeconds(1);
@@ -115,6 +119,7 @@ public final class Envelopes {
     this.memory = memory;
     this.gateway = gateway;
     this.types = types;
+    decoder = MessageDecoder.of(system);
     replies = alias -> ReplyTo.of(system, alias);
   }
 
@@ -211,7 +216,7 @@ public final class Envelopes {
     if (!gateway.endMonitor(call)) {
       return Optional.empty();
     }
-    var envelope = new Incoming(call.node(), letter, message);
+    var envelope = new Incoming(call.node(), letter, message, 0);
     envelope.wasHandled = wasHandled;
     return Optional.of(envelope);
   }
@@ -238,18 +243,33 @@ public final class Envelopes {
     Contents contents = letter.contents();
     Optional<Alias> call =
         letter.call() == 0 ? Optional.empty() : Optional.of(new Alias(from, letter.call()));
-    Object body;
-    try {
-      body = letter.kind() == ShardEnvelope.Kind.MESSAGE ? decode(contents, call) : NO_BODY;
-    } catch (CodecException e) {
-      refuse(from, letter, new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
-      return;
-    }
+    decoder.decode(
+        new Source(from, ShardLinks.laneKey(letter.shard()), letter::worker),
+        contents.value().size(),
+        () -> letter.kind() == ShardEnvelope.Kind.MESSAGE ? decode(contents, call) : NO_BODY,
+        decoded -> {
+          switch (decoded) {
+            case Decoded.Message body -> onLetter(from, letter, body);
+            case Decoded.Invalid(String reason) ->
+                refuse(from, letter, new CallFailure.NotEncodable(reason));
+            case Decoded.NoRoom() -> refuse(from, letter, new CallFailure.Overloaded(null, 0));
+          }
+        });
+  }
+
+  /** Runs {@code action} behind the letters and signals that have come on the lane of a shard. */
+  public void inOrder(NodeId from, ShardId shard, Runnable action) {
+    decoder.inOrder(new Source(from, ShardLinks.laneKey(shard)), action);
+  }
+
+  private void onLetter(NodeId from, Letter letter, Decoded.Message body) {
+    Contents contents = letter.contents();
     var message =
-        Signal.Message.withBudget(body, contents.budgetMillis())
+        Signal.Message.withBudget(body.value(), contents.budgetMillis())
             .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
             .withTrace(contents.traceparent());
-    if (!shards.offer(letter.shard(), letter.term(), new Incoming(from, letter, message))) {
+    if (!shards.offer(
+        letter.shard(), letter.term(), new Incoming(from, letter, message, body.heapBytes()))) {
       giveBack(from, letter, letter.term(), false);
     }
   }
@@ -599,8 +619,8 @@ public final class Envelopes {
     /** A process that has handled it has lost its shard, so it can only be given back. */
     private boolean wasHandled;
 
-    Incoming(NodeId from, Letter letter, Signal.Message message) {
-      super(message, letter.contents().value().size());
+    Incoming(NodeId from, Letter letter, Signal.Message message, int heapBytes) {
+      super(message, heapBytes);
       this.from = from;
       this.letter = letter;
     }

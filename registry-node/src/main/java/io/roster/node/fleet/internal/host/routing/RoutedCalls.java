@@ -9,7 +9,6 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.codec.Encoded;
 import io.roster.net.internal.call.CallerFuture;
 import io.roster.node.fleet.internal.activation.HeldOutput;
 import io.roster.node.fleet.internal.activation.ShardEnvelope.Kind;
@@ -204,7 +203,7 @@ public final class RoutedCalls {
   }
 
   /** Sends the call of a client, which reports its end to {@link #onForwardedEnded}. */
-  void forward(Envelopes.Address to, Request request, Encoded message) {
+  void forward(Envelopes.Address to, Request request, Object message) {
     envelopes.call(to, Kind.MESSAGE, request, message);
   }
 

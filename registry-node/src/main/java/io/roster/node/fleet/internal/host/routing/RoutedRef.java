@@ -7,7 +7,6 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.Signal;
-import io.roster.net.codec.Encoded;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.worker.WorkerRef;
 import java.time.Duration;
@@ -31,8 +30,13 @@ public record RoutedRef<M>(
   }
 
   @Override
-  public void call(Request request, Encoded message) {
+  public void call(Request request, Object message) {
     calls.forward(to, request, message);
+  }
+
+  @Override
+  public boolean mayRunHere() {
+    return locator.isHere(to);
   }
 
   @Override
