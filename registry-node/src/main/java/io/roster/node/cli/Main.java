@@ -29,17 +29,19 @@ import io.roster.node.cli.internal.workers.WorkersCommand;
 import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.config.internal.StoreUrl;
 import java.io.PrintWriter;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.ServiceLoader.Provider;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -64,6 +66,29 @@ public final class Main implements Runnable {
 
   /** If this environment variable is set, unexpected errors print a stack trace. */
   private static final String TRACE = "ROSTER_TRACE";
+
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          NodeCommand.class,
+          CertsCommand.class,
+          ClusterCommand.class,
+          ConflictsCommand.class,
+          HistoryCommand.class,
+          DeadLettersCommand.class,
+          DoctorCommand.class,
+          ExportCommand.class,
+          ImportCommand.class,
+          KeysCommand.class,
+          LeasesCommand.class,
+          LockCommand.class,
+          MembersCommand.class,
+          NodesCommand.class,
+          RegisterCommand.class,
+          RpcCommand.class,
+          TokenCommand.class,
+          TopicsCommand.class,
+          WatchCommand.class,
+          WorkersCommand.class);
 
   @Spec private CommandSpec spec;
 
@@ -123,17 +148,11 @@ public final class Main implements Runnable {
     return commandLine(commands());
   }
 
-  private static CommandLine commandLine(List<Object> commands) {
+  private static CommandLine commandLine(Stream<AnnotatedElement> commands) {
     var line = new CommandLine(new Main());
-    var version =
-        Objects.requireNonNullElse(
-            Main.class.getPackage().getImplementationVersion(), "development");
-    line.getCommandSpec()
-        .version(
-            "roster %s (Java %s), %s"
-                .formatted(version, Runtime.version().feature(), SourceCommit.OWN.describe()));
-    commands.stream()
-        .map(CommandLine::new)
+    line.getCommandSpec().versionProvider(() -> new String[] {version()});
+    commands
+        .map(Main::read)
         .sorted(Comparator.comparing(CommandLine::getCommandName))
         .forEach(command -> line.addSubcommand(withHelp(command)));
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTopics::render);
@@ -148,41 +167,44 @@ public final class Main implements Runnable {
         .setExecutionExceptionHandler(Main::onFailure);
   }
 
-  /** A node does not wait until picocli has read the annotations of all other commands. */
-  private static List<Object> commandsFor(String[] args) {
-    return args.length > 0 && args[0].equals("node") ? List.of(nodeCommand()) : commands();
+  private static String version() {
+    var version =
+        Objects.requireNonNullElse(
+            Main.class.getPackage().getImplementationVersion(), "development");
+    return "roster %s (Java %s), %s"
+        .formatted(version, Runtime.version().feature(), SourceCommit.OWN.describe());
   }
 
-  private static CommandSpec nodeCommand() {
-    return NodeFlags.addTo(CommandSpec.forAnnotatedObject(new NodeCommand()));
+  /** Reading the annotations of all commands would take longer than most commands run. */
+  private static Stream<AnnotatedElement> commandsFor(String[] args) {
+    return commands()
+        .filter(command -> args.length > 0 && nameOf(command).equals(args[0]))
+        .findFirst()
+        .map(Stream::of)
+        .orElseGet(Main::commands);
   }
 
-  private static List<Object> commands() {
-    var commands = new ArrayList<Object>(CommandLine.getCommandMethods(AdminCommands.class, null));
-    Collections.addAll(
-        commands,
-        nodeCommand(),
-        new CertsCommand(),
-        new ClusterCommand(),
-        new ConflictsCommand(),
-        new HistoryCommand(),
-        new DeadLettersCommand(),
-        new DoctorCommand(),
-        new ExportCommand(),
-        new ImportCommand(),
-        new KeysCommand(),
-        new LeasesCommand(),
-        new LockCommand(),
-        new MembersCommand(),
-        new NodesCommand(),
-        new RegisterCommand(),
-        new RpcCommand(),
-        new TokenCommand(),
-        new TopicsCommand(),
-        new WatchCommand(),
-        new WorkersCommand());
-    ServiceLoader.load(RosterCommand.class).forEach(commands::add);
-    return commands;
+  /** Classes and methods. The stream looks at the other jars only when it gets to them. */
+  private static Stream<AnnotatedElement> commands() {
+    return Stream.<Supplier<Stream<? extends AnnotatedElement>>>of(
+            () -> CommandLine.getCommandMethods(AdminCommands.class, null).stream(),
+            COMMANDS::stream,
+            () -> ServiceLoader.load(RosterCommand.class).stream().map(Provider::type))
+        .flatMap(Supplier::get);
+  }
+
+  private static String nameOf(AnnotatedElement command) {
+    String name = command.getAnnotation(Command.class).name();
+    return command instanceof Method method && name.equals(CommandSpec.DEFAULT_COMMAND_NAME)
+        ? method.getName()
+        : name;
+  }
+
+  private static CommandLine read(AnnotatedElement command) {
+    return new CommandLine(
+        command.equals(NodeCommand.class)
+            ? NodeFlags.addTo(CommandSpec.forAnnotatedObject(new NodeCommand()))
+            : command);
   }
 
   @Override

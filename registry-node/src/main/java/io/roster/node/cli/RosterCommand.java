@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 /**
  * A subcommand of {@code roster}. Other modules list theirs in {@code META-INF/services}, with
  * picocli's {@code @Command} and a public no-argument constructor. The constructor must be cheap,
- * because every run creates all commands.
+ * because the help creates all commands.
  *
  * <p>{@link #call} returns the exit code or throws {@link CommandFailure}.
  */

@@ -10,15 +10,12 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
 
 /**
  * Parses whole numbers, durations and sizes. Every form of HOCON has its meaning in HOCON. Other
  * input causes an {@link IllegalArgumentException}.
  */
 public final class Quantities {
-
-  private static final Logger LOG = Loggers.of(Quantities.class);
 
   private static final String NUMBER =
       "(?:\\d{1,30}(?:\\.\\d{0,30})?|\\.\\d{1,30})(?:e[+-]?\\d\\d?)?";
@@ -68,12 +65,13 @@ public final class Quantities {
   public static Duration duration(String option, String value) {
     String text = normalized(value);
     if (SIGNED.matcher(text).matches() && new BigDecimal(text).signum() != 0) {
-      LOG.warn(
-          "option {}: {} has no unit and means milliseconds; write {}s for seconds, or {}ms",
-          option,
-          text,
-          text,
-          text);
+      Loggers.of(Quantities.class)
+          .warn(
+              "option {}: {} has no unit and means milliseconds; write {}s for seconds, or {}ms",
+              option,
+              text,
+              text,
+              text);
     }
     return duration(value, ChronoUnit.MILLIS);
   }

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
 
 /**
  * Reads secrets, tokens, passwords and keys. No message quotes them.
@@ -19,7 +18,6 @@ import org.slf4j.Logger;
  */
 public final class Secrets {
 
-  private static final Logger LOG = Loggers.of(Secrets.class);
   private static final int FILE_BYTES_MAX = 1 << 20;
 
   private Secrets() {}
@@ -44,7 +42,8 @@ public final class Secrets {
           Stream.of("#", "-----BEGIN").noneMatch(lines.getFirst()::startsWith),
           "expected the secret in the first line of %s, got: a comment or a PEM header, which others can guess. Keep only the line with the secret",
           file);
-      LOG.warn("option {}: {} has {} lines; only the first is used", option, file, lines.size());
+      Loggers.of(Secrets.class)
+          .warn("option {}: {} has {} lines; only the first is used", option, file, lines.size());
     }
     return checked(option, lines.getFirst());
   }
@@ -63,16 +62,18 @@ public final class Secrets {
   private static String checked(String option, String secret) {
     Placeholders.refuseIn(secret);
     if (!UserValues.unquoted(secret).equals(secret)) {
-      LOG.warn(
-          "option {}: the value has quotes, spaces, a line end or an invisible character around it,"
-              + " and they count as part of it",
-          option);
+      Loggers.of(Secrets.class)
+          .warn(
+              "option {}: the value has quotes, spaces, a line end or an invisible character around it,"
+                  + " and they count as part of it",
+              option);
     }
     if (secret.indexOf('\uFFFD') >= 0) {
-      LOG.warn(
-          "option {}: the value is not in UTF-8 but in another encoding, such as Latin-1, so some of"
-              + " its characters are lost",
-          option);
+      Loggers.of(Secrets.class)
+          .warn(
+              "option {}: the value is not in UTF-8 but in another encoding, such as Latin-1, so some of"
+                  + " its characters are lost",
+              option);
     }
     return secret;
   }

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
 
 /**
  * Parses texts, booleans, lists and paths from any source of options. Other input causes an {@link
@@ -23,7 +22,6 @@ public final class UserValues {
   private static final CharMatcher BLANK =
       CharMatcher.whitespace().or(CharMatcher.anyOf("\uFEFF\u200B"));
 
-  private static final Logger LOG = Loggers.of(UserValues.class);
   private static final CharMatcher AROUND_ITEM = BLANK.or(CharMatcher.anyOf("\"'‘’“”"));
   private static final Pattern QUOTED = Pattern.compile("(?s)\".*\"|'.*'|‘.*’|“.*”");
   private static final Pattern IPV6 = Pattern.compile("\\[\\p{XDigit}*(:\\p{XDigit}*){2,}]");
@@ -94,7 +92,8 @@ public final class UserValues {
       Path exact = Path.of(value);
       if (Files.exists(exact)) {
         if (!meant.equals(value)) {
-          LOG.warn("using the existing \"{}\" instead of {}", exact.toAbsolutePath(), meant);
+          Loggers.of(UserValues.class)
+              .warn("using the existing \"{}\" instead of {}", exact.toAbsolutePath(), meant);
         }
         return exact;
       }
