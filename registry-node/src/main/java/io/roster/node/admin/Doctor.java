@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -266,19 +265,20 @@ public final class Doctor {
     return new Check(name, problem.isEmpty(), problem.orElse(otherwise));
   }
 
-  /** Checks that the name replicas of several nodes, keyed by node name, are equal. */
-  public static Check compare(Map<String, List<NameRow>> replicas) {
-    var owners = new TreeMap<String, List<String>>();
-    for (var rows : replicas.values()) {
-      rows.forEach(
-          row -> owners.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row.pid()));
-    }
-    owners
-        .values()
-        .removeIf(pids -> pids.size() == replicas.size() && Set.copyOf(pids).size() == 1);
+  /** Checks that nodes have equal replicas. Each maps names to pids, and is keyed by its node. */
+  public static Check compare(Map<String, Map<String, String>> replicas) {
+    List<String> differing =
+        replicas.values().stream()
+            .flatMap(replica -> replica.entrySet().stream())
+            .filter(
+                owner -> !replicas.values().stream().allMatch(it -> it.entrySet().contains(owner)))
+            .map(Map.Entry::getKey)
+            .distinct()
+            .sorted()
+            .toList();
     return check(
         "replicas equal",
-        List.copyOf(owners.keySet()),
+        differing,
         "name that differs between " + replicas.keySet(),
         "names that differ between " + replicas.keySet());
   }

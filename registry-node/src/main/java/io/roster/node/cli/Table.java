@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -15,6 +16,8 @@ import picocli.CommandLine.Help.Ansi;
 public final class Table {
 
   private static final String GAP = "  ";
+  private static final Pattern NUMBER =
+      Pattern.compile("-|[-+]?[0-9][0-9,.]*( ?(ms|s|B|KB|MB|%))?");
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
 
@@ -33,7 +36,7 @@ public final class Table {
       throw new IllegalArgumentException(
           "expected " + header.size() + " cells, got: " + cells.length);
     }
-    var row = new ArrayList<String>();
+    var row = new ArrayList<String>(cells.length);
     for (var cell : cells) {
       row.add(CharMatcher.javaIsoControl().replaceFrom(String.valueOf(cell), '?'));
     }
@@ -61,7 +64,9 @@ public final class Table {
     boolean colours = !wrong.isEmpty() && Ansi.AUTO.enabled();
     for (int i = 0; i < rows.size(); i++) {
       var line = line(rows.get(i), widths, right);
-      out.println(colours && wrong.contains(i) ? RED + line + PLAIN : line);
+      // println would flush each row.
+      out.append(colours && wrong.contains(i) ? RED + line + PLAIN : line)
+          .append(System.lineSeparator());
     }
     out.flush();
   }
@@ -72,7 +77,7 @@ public final class Table {
     for (var row : rows) {
       var cell = row.get(column);
       widths[column] = Math.max(widths[column], width(cell));
-      right[column] &= cell.matches("-|[-+]?[0-9][0-9,.]*( ?(ms|s|B|KB|MB|%))?");
+      right[column] = right[column] && NUMBER.matcher(cell).matches();
     }
   }
 

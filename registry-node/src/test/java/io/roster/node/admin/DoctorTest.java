@@ -132,11 +132,12 @@ class DoctorTest {
 
   @Test
   void replicas_that_name_another_owner_or_lack_a_name_differ() {
-    var other = new NameRow("x", "b", "<b#9.2>", 2);
+    var one = Map.of("x", "<a#1.1>");
+    var more = Map.of("x", "<a#1.1>", "y", "<b#9.1>");
 
-    assertThat(Doctor.compare(Map.of("a", List.of(OF_A), "b", List.of(OF_A))).ok()).isTrue();
-    assertThat(Doctor.compare(Map.of("a", List.of(OF_A), "b", List.of(other))).ok()).isFalse();
-    assertThat(Doctor.compare(Map.of("a", List.of(OF_A, OF_B), "b", List.of(OF_A))).detail())
+    assertThat(Doctor.compare(Map.of("a", one, "b", one)).ok()).isTrue();
+    assertThat(Doctor.compare(Map.of("a", one, "b", Map.of("x", "<b#9.2>"))).ok()).isFalse();
+    assertThat(Doctor.compare(Map.of("a", more, "b", one)).detail())
         .contains("1 name that differs", "y");
   }
 

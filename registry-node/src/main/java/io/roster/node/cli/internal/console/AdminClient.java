@@ -4,22 +4,29 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonSyntaxException;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.TokenFile;
+import io.roster.node.admin.internal.AdminGson;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.config.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -38,13 +45,6 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
   private static final String TOKEN_HINT =
       " (run the command as the node's user on its machine, or see --token-file)";
 
-  /**
-   * A response.
-   *
-   * @param link the header with the next page of a list, or empty
-   */
-  record Response(JsonElement body, String link) {}
-
   /** A client for a node on this machine, with the token in its file if it has one. */
   public static AdminClient local(HostPort admin) {
     var address = new AdminAddress(false, admin);
@@ -53,15 +53,54 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
   }
 
   public JsonElement get(String path) {
-    return getPage(path).body();
-  }
-
-  Response getPage(String path) {
-    return exchange("GET", path, "", GET_TIMEOUT);
+    return request("GET", path, "", GET_TIMEOUT);
   }
 
   public <T> List<T> rows(String path, Class<T> type) {
-    return get(path).getAsJsonArray().asList().stream().map(row -> Json.read(row, type)).toList();
+    var rows = new ArrayList<T>();
+    forEachRow(path, row -> rows.add(Json.read(row, type)));
+    return rows;
+  }
+
+  /**
+   * Parses one row at a time, because the tree of a long list is ten times as large as its text.
+   */
+  public void forEachRow(String path, Consumer<JsonElement> action) {
+    var _ = getPage(path, "", action);
+  }
+
+  /**
+   * Returns the header with the next page, or empty.
+   *
+   * @param member the key of the rows if the response is an object, or empty
+   */
+  String getPage(String path, String member, Consumer<JsonElement> action) {
+    return connect(
+        "GET",
+        path,
+        GET_TIMEOUT,
+        connection -> {
+          if (member.isEmpty()) {
+            readRows(body(connection), action);
+          } else {
+            read(connection).getAsJsonObject().getAsJsonArray(member).forEach(action);
+          }
+          return Objects.requireNonNullElse(connection.getHeaderField("Link"), "");
+        });
+  }
+
+  private static void readRows(InputStream body, Consumer<JsonElement> action) throws IOException {
+    try (var reader = new JsonReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
+      if (reader.peek() != JsonToken.BEGIN_ARRAY) {
+        throw new IOException("no list");
+      }
+      var rows = AdminGson.COMPACT.getAdapter(JsonElement.class);
+      reader.beginArray();
+      while (reader.hasNext()) {
+        action.accept(rows.read(reader));
+      }
+      body.transferTo(OutputStream.nullOutputStream()); // so that the connection can be used again
+    }
   }
 
   public <T> T value(String path, Class<T> type) {
@@ -80,22 +119,16 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
                 : Optional.of(Json.read(read(connection), type)));
   }
 
-  public JsonElement request(String method, String path, String body, Duration timeout) {
-    return exchange(method, path, body, timeout).body();
-  }
-
   /** The body of a GET that is not JSON. The caller closes it. */
   public InputStream download(String path, Duration timeout) {
-    return connect(
-        "GET",
-        path,
-        timeout,
-        connection -> {
-          if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-            var _ = read(connection);
-          }
-          return connection.getInputStream();
-        });
+    return connect("GET", path, timeout, AdminClient::body);
+  }
+
+  private static InputStream body(HttpURLConnection connection) throws IOException {
+    if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+      var _ = read(connection);
+    }
+    return connection.getInputStream();
   }
 
   /** Writes a body that is not JSON. */
@@ -117,7 +150,7 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
         });
   }
 
-  private Response exchange(String method, String path, String body, Duration timeout) {
+  public JsonElement request(String method, String path, String body, Duration timeout) {
     return connect(
         method,
         path,
@@ -128,8 +161,7 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
             connection.setRequestProperty("Content-Type", "application/json");
             connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
           }
-          return new Response(
-              read(connection), Objects.requireNonNullElse(connection.getHeaderField("Link"), ""));
+          return read(connection);
         });
   }
 
@@ -160,12 +192,12 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
     } catch (SSLException e) {
       throw CommandFailure.failed(
           "expected TLS at " + address + ", got: something else (try http://" + address.at() + ")");
+    } catch (JsonSyntaxException | MalformedJsonException e) {
+      throw CommandFailure.failed(
+          "expected a node's admin port at " + address + " (see --admin), got: no JSON");
     } catch (IOException e) {
       throw CommandFailure.failed(
           "expected a node's admin port at " + address + " (see --admin), got: " + reason(e));
-    } catch (JsonSyntaxException e) {
-      throw CommandFailure.failed(
-          "expected a node's admin port at " + address + " (see --admin), got: no JSON");
     }
   }
 

@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -131,7 +132,37 @@ public final class AdminConsole {
 
   /** Gets a page of a list and prints it. A column is a JSON key, or {@code key:heading}. */
   public int list(String what, String path, ListOptions options, String... columns) {
-    return list(what, options.select(client(), path), rows -> printTable(rows, columns));
+    return list(what, path, options, _ -> {}, columns);
+  }
+
+  /**
+   * Keeps only the text to print, and prints nothing unless the whole list has arrived.
+   *
+   * @param forTable changes a row before a table shows it
+   */
+  public int list(
+      String what,
+      String path,
+      ListOptions options,
+      Consumer<JsonObject> forTable,
+      String... columns) {
+    ListOptions.Selection page;
+    if (isJson()) {
+      var rows = new ArrayList<String>();
+      page = options.forEach(client(), path, row -> rows.add(row.toString()));
+      out().print('[');
+      for (int i = 0; i < rows.size(); i++) {
+        out().append(i == 0 ? "" : ",").append(rows.get(i));
+      }
+      println(out(), "]");
+    } else {
+      var table = tableOf(columns);
+      Consumer<JsonElement> change = row -> forTable.accept(row.getAsJsonObject());
+      page = options.forEach(client(), path, change.andThen(adderTo(table, columns)));
+      table.print(out());
+    }
+    page.hint(what).ifPresent(this::hint);
+    return RosterCommand.OK;
   }
 
   /** Prints a page of a list as JSON or with {@code printText}, and how to get the next. */
@@ -152,20 +183,24 @@ public final class AdminConsole {
 
   /** Prints rows with the columns of {@link #list(String, String, ListOptions, String...)}. */
   public void printTable(JsonArray rows, String... columns) {
-    var table =
-        new Table(
-            Stream.of(columns)
-                .map(column -> column.replaceFirst(".*:", ""))
-                .toArray(String[]::new));
-    var keys = Stream.of(columns).map(column -> column.replaceFirst(":.*", "")).toList();
-    for (var row : rows) {
-      table.row(
-          keys.stream()
-              .map(key -> row.getAsJsonObject().get(key).getAsString())
-              .map(cell -> cell.isEmpty() ? "-" : cell)
-              .toArray());
-    }
+    var table = tableOf(columns);
+    rows.forEach(adderTo(table, columns));
     table.print(out());
+  }
+
+  private static Table tableOf(String... columns) {
+    return new Table(
+        Stream.of(columns).map(column -> column.replaceFirst(".*:", "")).toArray(String[]::new));
+  }
+
+  private static Consumer<JsonElement> adderTo(Table table, String... columns) {
+    var keys = Stream.of(columns).map(column -> column.replaceFirst(":.*", "")).toList();
+    return row ->
+        table.row(
+            keys.stream()
+                .map(key -> row.getAsJsonObject().get(key).getAsString())
+                .map(cell -> cell.isEmpty() ? "-" : cell)
+                .toArray());
   }
 
   public int post(String path, String body, Function<JsonObject, String> text) {

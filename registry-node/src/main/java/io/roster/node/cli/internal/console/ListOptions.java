@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -85,30 +87,37 @@ public final class ListOptions {
   }
 
   /**
-   * A node ends a long search early, so this asks again until the page is full.
-   *
    * @param member the key of the rows if the response is an object, or empty
    */
   public Selection select(AdminClient client, String path, int limitMax, String member) {
+    var rows = new JsonArray();
+    return new Selection(rows, read(client, path, limitMax, member, rows::add));
+  }
+
+  /** Keeps no rows, so the selection has only the next page. */
+  Selection forEach(AdminClient client, String path, Consumer<JsonElement> action) {
+    return new Selection(new JsonArray(), read(client, path, LIMIT_MAX, "", action));
+  }
+
+  /** A node ends a long search early, so this asks again until the page is full. */
+  private Optional<String> read(
+      AdminClient client, String path, int limitMax, String member, Consumer<JsonElement> action) {
     if (limit != null && (limit < 1 || limit > limitMax)) {
       throw CommandFailure.usage("option --limit: expected 1 to " + limitMax + ", got: " + limit);
     }
-    var rows = new JsonArray();
     String from = after;
     Integer wanted = limit;
     while (true) {
-      var response = client.getPage(path + query(from, wanted));
-      JsonElement body = response.body();
-      var found = (member.isEmpty() ? body : body.getAsJsonObject().get(member)).getAsJsonArray();
-      rows.addAll(found);
-      var next = NEXT.matcher(response.link());
+      var found = new AtomicInteger();
+      var counting = action.andThen(_ -> found.incrementAndGet());
+      var next = NEXT.matcher(client.getPage(path + query(from, wanted), member, counting));
       if (!next.find()) {
-        return new Selection(rows, Optional.empty());
+        return Optional.empty();
       }
       from = URLDecoder.decode(next.group(1), UTF_8);
-      wanted = Integer.parseInt(next.group(2)) - found.size();
+      wanted = Integer.parseInt(next.group(2)) - found.get();
       if (wanted <= 0) {
-        return new Selection(rows, Optional.of(continuation(from)));
+        return Optional.of(continuation(from));
       }
     }
   }

@@ -38,12 +38,7 @@ public final class AdminCommands {
   @Command(description = "Shows the global names and their owners.")
   static int names(@Mixin AdminConsole admin, @Mixin ListOptions options) {
     return admin.list(
-        "names",
-        options.select(admin.client(), "/names"),
-        rows -> {
-          rows.forEach(row -> showHolder(row.getAsJsonObject()));
-          admin.printTable(rows, "name", "node", "holder", "epoch");
-        });
+        "names", "/names", options, AdminCommands::showHolder, "name", "node", "holder", "epoch");
   }
 
   @Command(description = "Shows the owner of a global name. Exits with 1 if there is none.")
@@ -121,13 +116,20 @@ public final class AdminCommands {
   static int locks(@Mixin AdminConsole admin, @Mixin ListOptions options) {
     return admin.list(
         "locks",
-        options.select(admin.client(), "/locks"),
-        rows -> {
-          rows.forEach(row -> showHolder(row.getAsJsonObject()));
-          rows.forEach(row -> addNextWaiters(row.getAsJsonObject()));
-          admin.printTable(
-              rows, "lock", "node", "owner", "token", "holder", "lease", "waiting", "next");
-        });
+        "/locks",
+        options,
+        row -> {
+          showHolder(row);
+          addNextWaiters(row);
+        },
+        "lock",
+        "node",
+        "owner",
+        "token",
+        "holder",
+        "lease",
+        "waiting",
+        "next");
   }
 
   private static void addNextWaiters(JsonObject lock) {

@@ -11,6 +11,7 @@ import io.roster.node.cli.Table;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.AdminConsole;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class DoctorCommand implements RosterCommand {
     clients.add(admin.client());
     others.forEach(other -> clients.add(admin.client(other)));
     var findings = new ArrayList<Finding>();
-    Map<String, List<NameRow>> replicas = new LinkedHashMap<>();
+    Map<String, Map<String, String>> replicas = new LinkedHashMap<>();
     for (var client : clients) {
       try {
         var node = client.value("/members", NodeView.Members.class).node();
@@ -61,7 +62,7 @@ public final class DoctorCommand implements RosterCommand {
             .rows("/doctor?gone=" + AdminClient.segment(String.join(",", gone)), Check.class)
             .forEach(check -> findings.add(finding(node, check)));
         if (clients.size() > 1) {
-          replicas.put(node, client.rows("/names", NameRow.class));
+          replicas.put(node, owners(client));
         }
       } catch (CommandFailure e) {
         if (findings.isEmpty()) {
@@ -76,6 +77,17 @@ public final class DoctorCommand implements RosterCommand {
     }
     print(findings);
     return findings.stream().allMatch(Finding::ok) ? OK : FAILED;
+  }
+
+  private static Map<String, String> owners(AdminClient client) {
+    var owners = new HashMap<String, String>();
+    client.forEachRow(
+        "/names",
+        json -> {
+          var row = Json.read(json, NameRow.class);
+          owners.put(row.name(), row.pid());
+        });
+    return owners;
   }
 
   private void print(List<Finding> findings) {
