@@ -80,6 +80,7 @@ final class OwnerExits implements LingeringHook {
     locks = LockOwners.of(context.system);
     this.hurryLease = hurryLease;
     large = new PacedTasks(context.part, NAMES_PER_STEP, Long.MAX_VALUE);
+    context.table.followExitBacklog(() -> !delayed.isEmpty());
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -176,6 +177,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   /** See {@link AwaitedNames}. */
   public void followWaiters(Predicate<ProcessName> hasWaiters) {
     state.awaited.hasWaiters = hasWaiters;
+  }
+
+  /** Tells whether a mass exit is under way, for which the store's releases wait. */
+  public void followExitBacklog(BooleanSupplier hasBacklog) {
+    store.hasExitBacklog = hasBacklog;
   }
 
   /** Tells whether a link or monitor has reported the exit of a claim's owner. */

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -43,6 +44,9 @@ final class StoreSync {
   private static final long PAUSE_NANOS = 500_000_000L;
   private static final int RELEASE_ATTEMPTS_MAX = 60;
 
+  /** How long releases wait for the end of a mass exit. */
+  private static final long YIELD_NANOS = 10_000_000_000L;
+
   private final TableState state;
   private final int inFlightMax;
   private final Map<Long, Consumer<StoreAnswer>> callbacks = new HashMap<>();
@@ -65,8 +69,15 @@ final class StoreSync {
   private long pausedUntilNanos;
   private boolean paused;
 
+  /** Whether many exits wait for the names thread. */
+  BooleanSupplier hasExitBacklog = () -> false;
+
+  /** The last time at which none did. */
+  private long calmNanos;
+
   StoreSync(TableState state) {
     lastScanNanos = state.nowNanos;
+    calmNanos = state.nowNanos;
     this.state = state;
     inFlightMax = state.limits.of(IN_FLIGHT_MAX, 8);
   }
@@ -173,12 +184,21 @@ final class StoreSync {
       return;
     }
     // A release can wait, because a registration overwrites a record that has ended.
-    if (writing < inFlightMax) {
+    if (writing < inFlightMax && !yieldsToExits()) {
       writing++;
       release(new Registered(claim.name(), claim.id()), 1, () -> writing--);
     } else {
       releaseLater(claim.name(), claim.id());
     }
+  }
+
+  /** Lookups do not depend on the store, so the peers learn of a mass exit first. */
+  private boolean yieldsToExits() {
+    if (!hasExitBacklog.getAsBoolean()) {
+      calmNanos = state.nowNanos;
+      return false;
+    }
+    return state.nowNanos - calmNanos < YIELD_NANOS;
   }
 
   /** For releases that come in masses and that nobody waits for. */
@@ -242,6 +262,7 @@ final class StoreSync {
 
   /** Submits waiting operations, unless the store has just failed. */
   void proceed() {
+    boolean mayRelease = !yieldsToExits();
     while (!backlog.isEmpty() && toRelease.size() < state.limits.of(IN_FLIGHT_MAX, 1)) {
       backlog.take().forEach(it -> toRelease.putIfAbsent(it, 0));
     }
@@ -257,7 +278,7 @@ final class StoreSync {
       var next = toWrite.pollFirstEntry();
       state.own.claim(next.getKey()).ifPresent(claim -> write(claim, next.getValue()));
     }
-    while (writing < inFlightMax && !toRelease.isEmpty()) {
+    while (mayRelease && writing < inFlightMax && !toRelease.isEmpty()) {
       var next = toRelease.pollFirstEntry();
       writing++;
       release(next.getKey(), next.getValue() + 1, () -> writing--);

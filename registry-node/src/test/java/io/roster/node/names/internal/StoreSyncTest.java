@@ -7,10 +7,13 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Resolver;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StoreSyncTest {
 
@@ -41,9 +44,7 @@ class StoreSyncTest {
     return count;
   }
 
-  @Test
-  void few_releases_of_a_mass_exit_are_in_the_store_at_once_and_all_reach_it() {
-    int names = 5_000;
+  private Pid register(int names) {
     var pid = new Pid(SELF, 1);
     for (int i = 1; i <= names; i++) {
       handle(
@@ -51,8 +52,30 @@ class StoreSyncTest {
               i, new ProcessName("n" + i), pid, Map.of(), new NamesInput.Mode.Unique(), 0, 1));
     }
     assertThat(answerAll()).isEqualTo(names);
+    return pid;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 10"})
+  void releases_wait_for_the_backlog_of_exits_but_not_for_ever(boolean stays, int seconds) {
+    Pid pid = register(10);
+    table.followExitBacklog(() -> true);
 
     handle(new NamesInput.Exited(pid));
+
+    assertThat(table.table().count("")).isZero();
+    assertThat(submitted).isEmpty();
+    table.followExitBacklog(() -> stays);
+    assertThat(table.tick(Duration.ofSeconds(seconds).toNanos()))
+        .filteredOn(NamesEffect.Submit.class::isInstance)
+        .hasSize(10);
+  }
+
+  @Test
+  void few_releases_of_a_mass_exit_are_in_the_store_at_once_and_all_reach_it() {
+    int names = 5_000;
+
+    handle(new NamesInput.Exited(register(names)));
 
     assertThat(submitted).hasSizeBetween(1, 1_000);
     assertThat(answerAll()).isEqualTo(names);
