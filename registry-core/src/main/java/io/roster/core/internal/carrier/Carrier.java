@@ -63,6 +63,11 @@ final class Carrier extends Thread {
     return turns.getOpaque();
   }
 
+  /** Makes the next step the last before a yield. */
+  void spendSteps() {
+    steps = STEPS_MAX - 1;
+  }
+
   /** Counts a step and returns whether the running thread should yield. */
   boolean shouldYield() {
     if (++steps % STEPS_MAX != 0) {

@@ -120,6 +120,7 @@ final class SignalSender {
       hold(from, executor, value, () -> request.reply(value));
       return SendResult.delivered();
     }
+    Carriers.step();
     return request.reply(value)
         ? SendResult.delivered()
         : new SendResult.NoSuchProcess(request.alias());

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.carrier.Carriers;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
@@ -288,6 +289,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   private Sent send(Outgoing frame, boolean mayWait) {
     if (frame.payload().size() > limits.frameBytesMax()) {
       return new Sent.TooLarge(frame.payload().size(), limits.frameBytesMax());
+    }
+    if (frame.payload().size() > SendBuffer.PROMPT_BYTES) {
+      // Otherwise a server would encode a whole burst before its carrier writes any of it.
+      Carriers.countLongStep();
     }
     SendBacklog backlog = buffer.backlog;
     boolean hasRoom = backlog == null || backlog.admits(frame);
