@@ -203,7 +203,8 @@ public final class Carriers implements Executor {
 
   /** Counts an operation that is as slow as many steps. It never yields; the next step may. */
   public static void countLongStep() {
-    if (VirtualThreads.canBeScheduled() && VirtualThreads.currentCarrier() instanceof Carrier here) {
+    if (VirtualThreads.canBeScheduled()
+        && VirtualThreads.currentCarrier() instanceof Carrier here) {
       here.spendSteps();
     }
   }

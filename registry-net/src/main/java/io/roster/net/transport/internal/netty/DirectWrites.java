@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class DirectWrites {
   static final int BYTES_MAX = 2_048;
 
+  /**
+   * Netty copies each write to direct memory. A large copy has no pool, and without {@code Unsafe}
+   * its release waits for every thread of the JVM.
+   */
+  static final int SLICE_BYTES = 128 << 10;
+
   /** Frames that follow each other sooner gain more from the batches of the event loop. */
   private static final long BURST_GAP_NANOS = 300_000;
 
@@ -40,7 +46,7 @@ final class DirectWrites {
   private volatile long burstNanos = System.nanoTime() - BURST_NANOS;
   private volatile long lastNanos = burstNanos;
 
-  /** What the socket has not taken. Guarded by the lock. */
+  /** The end of a frame whose start is written or taken. Guarded by the lock. */
   private @Nullable ByteBuf rest;
 
   DirectWrites(Channel channel, IntConsumer onWritten, Runnable wakeLoop) {
@@ -76,7 +82,12 @@ final class DirectWrites {
   /** The next bytes for the event loop. */
   @Nullable ByteBuf take(SendBuffer buffer) {
     synchronized (lock) {
-      return rest == null ? buffer.take(channel.alloc()) : takeRest();
+      if (rest == null) {
+        rest = buffer.take(channel.alloc());
+      }
+      return rest != null && rest.readableBytes() > SLICE_BYTES
+          ? rest.readRetainedSlice(SLICE_BYTES)
+          : takeRest();
     }
   }
 

@@ -1,10 +1,12 @@
 package io.roster.net.transport.internal.netty;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.internal.netty.Outgoing.Urgency;
 import io.roster.net.wire.LinkMessage;
@@ -14,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SendBufferTest {
@@ -99,6 +102,24 @@ class SendBufferTest {
     write(7);
 
     assertThat(written).contains(small);
+  }
+
+  @Test
+  void a_large_frame_is_written_in_slices_and_no_other_frame_splits_it() {
+    var direct = new DirectWrites(new EmbeddedChannel(), _ -> {}, () -> {});
+    offer(1, LARGE, Urgency.REPLY);
+    long frameBytes = buffer.bytes();
+
+    ByteBuf first = requireNonNull(direct.take(buffer));
+    offer(0, 100, Urgency.VITAL);
+    ByteBuf second = requireNonNull(direct.take(buffer));
+    ByteBuf rest = requireNonNull(direct.disable());
+
+    assertThat(List.of(first, second))
+        .allMatch(it -> it.readableBytes() == DirectWrites.SLICE_BYTES);
+    assertThat((long) rest.readableBytes()).isEqualTo(frameBytes - 2 * DirectWrites.SLICE_BYTES);
+    assertThat(Stream.of(first, second, rest).map(ByteBuf::release))
+        .containsExactly(false, false, true);
   }
 
   @Test
