@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
       IntruderDrillCommand.class,
       WorkerDrillCommand.class,
       BankDrillCommand.class,
-      OverloadDrillCommand.class
+      OverloadDrillCommand.class,
+      ChurnDrillCommand.class
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DrillCommand implements RosterCommand {
@@ -30,7 +31,7 @@ public final class DrillCommand implements RosterCommand {
   public Integer call() {
     throw new ParameterException(
         spec.commandLine(),
-        "expected a drill, such as workers, bank, overload, partition, fleet, gossip, intruder"
-            + " or app");
+        "expected a drill, such as workers, bank, overload, churn, partition, fleet, gossip,"
+            + " intruder or app");
   }
 }

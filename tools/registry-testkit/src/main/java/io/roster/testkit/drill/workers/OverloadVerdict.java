@@ -2,6 +2,7 @@ package io.roster.testkit.drill.workers;
 
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.ServerRef;
+import io.roster.testkit.drill.internal.stress.BurstVerdict;
 import io.roster.testkit.report.JsonLine;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class OverloadVerdict {
   private final List<String> loads = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
   private final List<String> missedGoals = new ArrayList<>();
+  private final List<JsonLine> bursts = new ArrayList<>();
   private final JsonLine ratios = new JsonLine();
   private OptionalDouble goodput = OptionalDouble.empty();
   private long nodesDied;
@@ -91,6 +93,14 @@ public final class OverloadVerdict {
     }
   }
 
+  /** Adds the result of the noisy neighbour. */
+  public void add(BurstVerdict verdict) {
+    bursts.addAll(verdict.toJson());
+    violations.addAll(verdict.violations());
+    missedGoals.addAll(verdict.missedTimes());
+    nodesDied += verdict.nodesDied();
+  }
+
   void died(String node) {
     nodesDied++;
     violated(node + " has died");
@@ -136,6 +146,7 @@ public final class OverloadVerdict {
         .put("bystanderFailed", bystanderFailed)
         .put("ratios", ratios)
         .put("loads", loads)
+        .put("bursts", bursts)
         .put("complaints", complaints());
   }
 }
