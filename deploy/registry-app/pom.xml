@@ -85,6 +85,31 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The classes from which a user's first command creates its cache. -->
+            <id>command-classes</id>
+            <phase>${roster.phase.archive}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <echo file="${project.build.directory}/jvm.args">${roster.jvm.flags}</echo>
+                <java classname="io.roster.node.cli.CommandTraining" classpathref="maven.runtime.classpath" fork="true" failonerror="true" newenvironment="true">
+                  <jvmarg value="@${project.build.directory}/jvm.args"/>
+                  <jvmarg line="-Xmx256m -XX:TieredStopAtLevel=1 -DROSTER_LOG_LEVEL=ERROR"/>
+                  <env key="PATH" value="${env.PATH}"/>
+                  <env key="LC_ALL" value="C.UTF-8"/>
+                  <arg file="${project.build.directory}/commands.aot"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.8.0</version>
         <executions>

@@ -21,6 +21,14 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>target/commands.aot.classes</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>target/commands.aot.jar</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>target/notices/THIRD-PARTY.txt</source>
     </file>
     <file>

@@ -14,7 +14,7 @@ COPY lib/roster /opt/roster/lib/roster
 COPY bin /opt/roster/bin
 COPY jvm.args node.args /opt/roster/
 
-# The AOT cache from which the node starts. --build-arg ROSTER_AOT=off leaves it out.
+# The AOT caches from which the node and commands start. --build-arg ROSTER_AOT=off leaves them out.
 ARG ROSTER_AOT
 RUN ["/opt/roster/bin/roster", "--train"]
 

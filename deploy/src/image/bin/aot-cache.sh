@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The AOT cache from which nodes start, for the launchers of the checkout, the archive and the image. They set:
+# The AOT caches from which nodes and short commands start, for the launchers of the checkout, the archive and the image. They set:
 #
 #   java       the executable
 #   jvm_args   the file with the flags of every JVM
@@ -7,6 +7,8 @@
 #   collector  the user's collector, or nothing
 #   cache      the cache's file, or nothing. FILE.jars repeats the class path, FILE.sum has checksums, FILE.log a failure.
 #              FILE.voters is a second cache without Hazelcast, because a JVM loads all classes of its cache
+#   commands   the installation's cache for short commands. FILE.classes lists its classes, and FILE.jar goes first on its
+#              class path. CommandTraining writes these two, and the archive comes with them
 #
 # The archive also sets shared_cache, the file that "roster --train" makes for all users of the installation.
 
@@ -20,24 +22,58 @@ jars_in() {
 }
 
 # With these options, the JVM ignores a cache or refuses to start. A file of options may contain them.
-cache_is_wanted() {
+caches_are_on() {
   local conflicts='-Xshare|SharedArchive|ClassList|ArchiveClasses|AOTCache|AOTMode|AOTConfiguration|UseZGC|-javaagent|-agentlib|-XX:Flags|OptionsFile|[[:space:]]@'
-  [ -n "$cache" ] && [ "${ROSTER_AOT:-}" != off ] &&
+  [ "${ROSTER_AOT:-}" != off ] &&
     ! [[ " ${ROSTER_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" =~ $conflicts ]]
 }
 
-# By content, because all builds give their jars the same time.
+cache_is_wanted() {
+  [ -n "$cache" ] && caches_are_on
+}
+
+# sum_of_inputs CLASS_PATH: the JVM ignores a cache if a jar has another size or time, as a copy has. Roster's own jars also count by content,
+# because all builds give them the same name and time.
 sum_of_inputs() {
-  local jars real
-  IFS=: read -ra jars <<<"$node_jars"
+  local jars jar ours=() real
+  IFS=: read -ra jars <<<"$1"
+  for jar in ${jars[@]+"${jars[@]}"}; do
+    case ${jar##*/} in registry-* | proto-*) ours+=("$jar") ;; esac
+  done
   real=$(readlink -f "$java")
-  cksum "${real%/bin/java}/release" "$jvm_args" "${jars[@]}" 2>/dev/null || true
+  stat -L -c '%s %Y %n' "${jars[@]}" || stat -L -f '%z %m %N' "${jars[@]}" || true # GNU, then BSD
+  cksum "${real%/bin/java}/release" "$jvm_args" ${ours[@]+"${ours[@]}"} || true
+} 2>/dev/null
+
+# Succeeds if only this user and root can change the files, and the folders above the first. A cache is code.
+is_private() {
+  local path=$1 paths=()
+  while path=${path%/*} && [ -n "$path" ]; do paths+=("$path"); done
+  [ -z "$(find / ${paths[@]+"${paths[@]}"} "$@" -maxdepth 0 \( ! -user 0 ! -user "$EUID" -o -type l -o \
+    \( -perm -020 -o -perm -002 \) ! \( -type d -perm -1000 \) \) -print || echo failed)" ]
+} 2>/dev/null
+
+# Creates a folder for this user's caches, and prints its real path. Prints nothing if others could change it, as when
+# root runs with the HOME of another user.
+private_folder() {
+  local parent=$1
+  [[ $1 = /* && ! -L $1 ]] || return 0
+  while [ ! -e "$parent/" ]; do parent=${parent%/*}; done
+  [[ -O $parent/ || -k $parent/ ]] || return 0
+  umask 077
+  { [ -d "$1" ] || mkdir -p "$1"; } && cd -P "$1" && [[ -O . && -w . ]] || return 0
+  if is_private "$PWD" || { [[ $PWD = */roster ]] && is_private "${PWD%/*}" && chmod 700 .; }; then echo "$PWD"; fi
+} 2>/dev/null
+
+user_folder() {
+  local caches=${XDG_CACHE_HOME:-${HOME:+$HOME/.cache}}
+  private_folder "${caches:+$caches/roster}"
 }
 
 # The JVM can crash on a damaged cache, and run the old classes of a stale one.
 cache_is_usable() {
   cache_is_wanted && [ -r "$cache.sum" ] && [ -r "$cache.jars" ] &&
-    [ "$(sum_of_inputs && cksum <"$cache" && cksum <"$cache.voters")" = "$(<"$cache.sum")" ]
+    [ "$(sum_of_inputs "$node_jars" && cksum <"$cache" && cksum <"$cache.voters")" = "$(<"$cache.sum")" ]
 } 2>/dev/null
 
 # add_cache_for COMMAND: all commands but "node" pass the cache on to the nodes that they start.
@@ -52,6 +88,7 @@ add_cache_for() {
 
 # Creates the cache. The arguments go before each command, like nice. No setting of a real node reaches the training.
 train() (
+  umask 022
   work=$(mktemp -d "$cache.work.XXXXXX") || exit
   trap 'rm -rf "$work"' EXIT
   # G1 makes a cache that also suits other collectors, and $jvm_args may name one of those.
@@ -67,22 +104,91 @@ train() (
       cksum <"$work/$1.aot" >>"$work/sum"
   }
   {
-    sum_of_inputs >"$work/sum" && create all && create voters &&
+    sum_of_inputs "$node_jars" >"$work/sum" && create all && create voters &&
       echo "$node_jars" >"$work/jars" && mv -f "$work/jars" "$cache.jars" &&
       mv -f "$work/all.aot" "$cache" && mv -f "$work/voters.aot" "$cache.voters" && mv -f "$work/sum" "$cache.sum"
   } >"$cache.log" 2>&1 </dev/null && rm -f "$cache.log"
 )
 
-# The training needs almost 1 GB, which must not cost a node its life.
+# has_spare_memory BYTES: a training must not cost a node its life. The limits of all enclosing cgroups apply.
 has_spare_memory() {
-  local group bytes
-  group=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/self/cgroup)
+  local group bytes limits=(/sys/fs/cgroup/memory/memory.limit_in_bytes)
+  group=$(sed -n 's/^0:://p' /proc/self/cgroup)/
+  while [[ $group = */* ]]; do
+    group=${group%/*}
+    limits+=("/sys/fs/cgroup$group/memory.max")
+  done
   for bytes in $(
     awk '/^MemAvailable:/ { print $2 "000" }' /proc/meminfo
-    cat /sys/fs/cgroup/memory/memory.limit_in_bytes "$group/memory.max"
+    cat "${limits[@]}"
   ); do
-    [ "$bytes" = max ] || [ "$bytes" -ge 3000000000 ] || return 1
+    [ "$bytes" = max ] || [ "$bytes" -ge "$1" ] || return 1
   done
+} 2>/dev/null
+
+# train_commands FILE: creates a cache for short commands. For the installation, it first renews the list of classes.
+train_commands() (
+  umask 022
+  work=$(mktemp -d "$1.work.XXXXXX") || exit
+  trap 'rm -rf "$work"' EXIT
+  jvm=(env -i "LC_ALL=${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" "$java" "@$jvm_args" -Xmx256m -XX:TieredStopAtLevel=1
+    ${collector:+"-XX:-Use${collector}GC"} -XX:+UseG1GC "-XX:ErrorFile=$work/crash")
+  {
+    if [ "$1" = "$commands" ]; then
+      "${jvm[@]}" "-Djava.io.tmpdir=$work" -cp "$node_jars" io.roster.node.cli.CommandTraining "$commands" || exit
+    fi
+    sum_of_inputs "$commands.jar:$node_jars" >"$work/sum"
+    "${jvm[@]}" -Xshare:dump -XX:+AOTClassLinking -cp "$commands.jar:$node_jars" \
+      "-XX:SharedClassListFile=$commands.classes" "-XX:SharedArchiveFile=$work/cache" &&
+      cksum <"$work/cache" >>"$work/sum" && mv -f "$work/cache" "$1" && mv -f "$work/sum" "$1.sum"
+  } >"$1.log" 2>&1 </dev/null && rm -f "$1.log"
+)
+
+# fits_commands FILE INPUTS: like cache_is_usable, with the output of sum_of_inputs.
+fits_commands() {
+  [ -r "$1.sum" ] && [ "$2"$'\n'"$(cksum <"$1")" = "$(<"$1.sum")" ]
+} 2>/dev/null
+
+# Makes a command wait for its cache, so that no JVM outlives a cron job. Commands that start meanwhile run without it.
+# There is at most one attempt in ten minutes, and the folder keeps four such caches.
+train_commands_once() (
+  set +e
+  find "${1%/*}" -maxdepth 1 \( -name 'commands*.lock' -o -name 'commands*.work.*' -o -name 'commands*.log' \) -mmin +10 -exec rm -rf {} +
+  has_spare_memory 1000000000 && mkdir "$1.lock" || exit
+  # shellcheck disable=SC2012 # the names are ours
+  ls -t "${1%/*}"/commands*.aot | tail -n +4 | while IFS= read -r old; do rm -f "$old" "$old.sum"; done
+  [ ! -t 3 ] || echo "roster: preparing fast starts of commands (a few seconds, once)" >&3
+  train_commands "$1" 3>&-
+) 3>&2 >/dev/null 2>&1 </dev/null
+
+# use_command_cache WHERE ARGUMENT...: adds to the array "options" what a short command starts from, and extends "classpath".
+# If the installation has no cache, it creates one in the "installation" or for the "user", or "nowhere".
+use_command_cache() {
+  local inputs file=$commands folder
+  [ -n "$collector" ] || options+=(-XX:MaxNewSize=16m) # or a long list would fill a 200th of the machine's memory with garbage
+  # A short command would compile code and generate classes that it hardly uses.
+  options+=(-XX:CompileThresholdScaling=8 -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.jfr.enabled=false
+    -Djdk.internal.foreign.DowncallLinker.USE_SPEC=false)
+  caches_are_on || return 0
+  inputs=$(sum_of_inputs "$commands.jar:$node_jars")
+  if ! fits_commands "$file" "$inputs"; then
+    case $1 in
+      nowhere) return 0 ;;
+      user)
+        folder=$(user_folder)
+        [ -n "$folder" ] || folder=$(private_folder "${TMPDIR:-/tmp}/roster-cache-$EUID")
+        [ -n "$folder" ] || return 0
+        file=$(cksum <<<"$inputs")
+        file=$folder/commands-${file%% *}.aot
+        ;;
+    esac
+    if [ "$1" = installation ] || ! fits_commands "$file" "$inputs"; then
+      [[ $# -gt 1 && " $* " != *" --help "* && $2 != -* ]] && train_commands_once "$file" || return 0
+    fi
+    [ "$1" = installation ] || is_private "$file" || return 0
+  fi
+  options+=("-XX:SharedArchiveFile=$file" '-Xlog:aot*=off,cds*=off')
+  classpath=$commands.jar:$classpath
 }
 
 # Returns at once. One training runs at a time, and one that has failed or was killed is repeated after ten minutes.
@@ -91,7 +197,7 @@ train_in_background() {
   (
     (
       set +e
-      has_spare_memory && mkdir -p "${cache%/*}" || exit
+      has_spare_memory 3000000000 || exit
       find "$cache.lock" "$cache".work.* -maxdepth 0 -mmin +10 -exec rm -rf {} +
       mkdir "$cache.lock" || exit
       trap 'rmdir "$cache.lock"; exit' HUP TERM
@@ -115,11 +221,17 @@ train_on_request() {
     echo "roster: ROSTER_AOT or a JVM option turns the AOT cache off" >&2
   elif cache_is_usable || train_in_foreground; then
     echo "nodes start from $cache"
+    [ -w "${commands%/*}" ] || return 0 # each user's first command creates a cache
+    if ! fits_commands "$commands" "$(sum_of_inputs "$commands.jar:$node_jars")" && ! train_commands "$commands"; then
+      echo "roster: the training has failed; see $commands.log" >&2
+      return 1
+    fi
+    echo "commands start from $commands"
   else
     if [ -e "$cache.log" ]; then
       echo "roster: the training has failed; see $cache.log" >&2
     else
-      echo "roster: expected a writable folder for the AOT cache, got: '${cache%/*}'. Set XDG_CACHE_HOME." >&2
+      echo "roster: expected a folder for the AOT cache that only you can write, got: '${cache%/*}'. Set XDG_CACHE_HOME." >&2
     fi
     return 1
   fi
@@ -129,13 +241,20 @@ train_on_request() {
 find_cache() {
   local own=$cache
   cache=${shared_cache:-}
-  cache_is_usable || { cache=$own && cache_is_usable; }
+  cache_is_usable || { cache=$own && cache_is_usable && { [ -z "${shared_cache:-}" ] || is_private "$cache" "$cache.voters"; }; }
+}
+
+# For the cache of an installation, which only "roster --train" renews.
+report_stale() {
+  [ ! -e "$1.sum" ] || ! caches_are_on ||
+    echo "roster: the AOT cache $1 is damaged, or older than Java or a jar. For fast starts, run 'roster --train' again." >&2
 }
 
 # Adds to the array "options" what the command in the arguments needs to start its nodes from the cache.
 use_cache() {
   [[ " $* " != *" --help "* && " $* " != *" -h "* && " $* " != " node"*" --check"[\ =]* ]] || return 0
   if ! find_cache; then
+    [ -z "${shared_cache:-}" ] || report_stale "$shared_cache"
     case "$1 ${2:-}" in
       # These measure nodes that start and restart, and a training beside them would disturb that.
       'drill '[a-z]* | 'bench workers' | 'bench names') cache_is_wanted && train_in_foreground || return 0 ;;

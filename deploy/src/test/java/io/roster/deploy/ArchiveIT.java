@@ -92,6 +92,7 @@ class ArchiveIT {
         #!/bin/sh
         for option; do
           case $mode$option in -XX:AOTMode=create) mode=+ ;; +-XX:AOTCache=*) echo classes >"${option#*=}" ;; esac
+          case $mode$option in -Xshare:dump) mode=- ;; --XX:SharedArchiveFile=*) echo classes >"${option#*=}" ;; esac
           echo "$option"
         done
         """);
@@ -162,7 +163,9 @@ class ArchiveIT {
     environment.put("HOME", Files.createDirectory(archive.work().resolve("other")).toString());
     assertThat(archive.run(environment, "node").out()).contains("-XX:AOTCache=" + shared);
     assertThat(archive.run(environment, "--train").out()).contains(shared.toString());
+    assertThat(cacheOfCommand(environment)).hasParent(archive.home());
     Files.writeString(archive.work().resolve("jdk/release"), "new");
+    assertThat(archive.run(environment, "drill").err()).contains("run 'roster --train' again");
     assertThat(train(environment)).startsWith(archive.work().resolve("other"));
   }
 
@@ -181,13 +184,34 @@ class ArchiveIT {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"damaged", "voters", "missing", "other jar", "other Java", "conflict", "off"})
+      strings = {
+        "damaged",
+        "voters",
+        "missing",
+        "other jar",
+        "copied jar",
+        "other Java",
+        "conflict",
+        "off",
+        "writable"
+      })
   void a_node_starts_without_a_cache_that_it_must_not_use(String reason) throws Exception {
     var environment = new HashMap<>(fakeJava());
     Path cache = train(environment);
+    spoil(cache, reason, environment);
+
+    var node = archive.run(environment, "node");
+
+    assertThat(node.out()).endsWith("\nnode\n").doesNotContain("AOTCache");
+    assertThat(node.err()).isEmpty();
+  }
+
+  private void spoil(Path cache, String reason, Map<String, String> environment) throws Exception {
     Path lib = archive.home().resolve("lib");
     Program.run("chmod", "-R", "u+w", lib.toString());
     switch (reason) {
+      case "writable" -> Program.run("chmod", "o+w", cache.toString());
+      case "copied jar" -> Program.run("touch", lib.resolve(jars(lib, 1).getFirst()).toString());
       case "damaged" -> Files.writeString(cache, "clashes\n");
       case "voters" -> Files.writeString(Path.of(cache + ".voters"), "clashes\n");
       case "missing" -> Files.delete(cache);
@@ -196,11 +220,68 @@ class ArchiveIT {
       case "conflict" -> environment.put("ROSTER_JAVA_OPTS", "-Xshare:off");
       default -> environment.put("ROSTER_AOT", "off");
     }
+  }
 
-    var node = archive.run(environment, "node");
+  private Path cacheOfCommand(Map<String, String> environment) throws Exception {
+    var command = archive.run(environment, "members");
+    assertThat(command.err()).isEmpty();
+    return lastValue(command.out(), "-XX:SharedArchiveFile=");
+  }
 
-    assertThat(node.out()).endsWith("\nnode\n").doesNotContain("AOTCache");
-    assertThat(node.err()).isEmpty();
+  @ParameterizedTest
+  @ValueSource(strings = {"damaged", "copied jar", "other Java", "conflict", "off", "writable"})
+  void a_command_starts_without_a_cache_that_it_must_not_use(String reason) throws Exception {
+    var environment = new HashMap<>(fakeJava());
+    Path cache = cacheOfCommand(environment);
+
+    spoil(cache, reason, environment);
+
+    assertThat(archive.run(environment, "members").out())
+        .endsWith("\nmembers\n")
+        .doesNotContain(cache.toString());
+  }
+
+  @Test
+  void a_command_keeps_no_cache_below_a_folder_that_others_can_write() throws Exception {
+    var environment = new HashMap<>(fakeJava());
+    Path open = Files.createDirectory(archive.work().resolve(".cache"));
+    Path temporary = Files.createDirectory(archive.work().resolve("tmp"));
+    environment.put("TMPDIR", temporary.toString());
+    Program.run("chmod", "1777", temporary.toString());
+    Program.run("chmod", "777", open.toString());
+
+    assertThat(cacheOfCommand(environment)).startsWith(temporary);
+
+    Program.run("chmod", "-t", temporary.toString());
+    assertThat(archive.run(environment, "members").out()).doesNotContain("SharedArchiveFile");
+  }
+
+  @Test
+  void a_user_has_at_most_four_caches_of_commands() throws Exception {
+    var environment = fakeJava();
+
+    for (int version = 0; version < 5; version++) {
+      Files.writeString(archive.work().resolve("jdk/release"), "build " + version);
+      assertThat(cacheOfCommand(environment)).exists();
+    }
+
+    assertThat(archive.work().resolve(".cache/roster").toFile().list())
+        .filteredOn(file -> file.endsWith(".aot"))
+        .hasSize(4);
+  }
+
+  @Test
+  @Tag("slow")
+  void the_first_command_silently_creates_a_cache_with_its_classes() throws Exception {
+    var environment =
+        Map.of("HOME", archive.work().toString(), "ROSTER_JAVA_OPTS", "-Xlog:class+load:file=log");
+
+    assertThat(archive.run(environment, "certs a").err()).isEmpty();
+
+    assertThat(Files.readAllLines(archive.work().resolve("log")))
+        .filteredOn(line -> line.matches(".* (picocli.CommandLine|io.roster.node.cli.Main) .*"))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("shared objects file"));
   }
 
   @Test

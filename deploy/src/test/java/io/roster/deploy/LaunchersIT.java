@@ -26,7 +26,7 @@ class LaunchersIT {
   private static final String INSTALL =
       """
       cd ..
-      mkdir -p "$0"/{bin,lib,conf,.mvn,deploy/src/image,target/launcher/build/training}
+      mkdir -p "$0"/{bin,lib,conf,.mvn,deploy/src/image,target/launcher/build}
       cp roster "$0/checkout"
       cp .mvn/find-jdk.sh "$0/.mvn"
       cp deploy/registry-app/src/roster "$0/bin/archive"

@@ -140,7 +140,8 @@ class OperatorCommandsIT {
         "#!/bin/sh\nshift $(($# - 6))\nexec \"$JAVA\" " + Main.class.getName() + " \"$@\"\n");
     assertThat(home.resolve("bin/java").toFile().setExecutable(true)).isTrue();
 
-    assertThat(callZoe("JAVA_HOME=archive bash archive/bin/roster")).isEqualTo("\"zoë thé 1\"");
+    assertThat(callZoe("ROSTER_AOT=off JAVA_HOME=archive bash archive/bin/roster"))
+        .isEqualTo("\"zoë thé 1\"");
     assertThat(callZoe("\"$JAVA\" " + Main.class.getName()))
         .satisfiesAnyOf(
             output -> assertThat(output).contains("in argument 2", "LC_ALL=C.UTF-8"),

@@ -115,16 +115,27 @@ final class Training {
    * {@code voters} for a run without Hazelcast and workers.
    */
   public static void main(String[] args) {
+    runAndExit(
+        () -> {
+          var training = new Training(Path.of(args[0]));
+          if (args[1].equals("voters")) {
+            training.runVoters();
+          } else {
+            training.runAll();
+          }
+        });
+  }
+
+  interface Run {
+    void run() throws Exception;
+  }
+
+  static void runAndExit(Run training) {
     Main.configureLogging();
     CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES)
         .execute(() -> Runtime.getRuntime().halt(RosterCommand.FAILED));
     try {
-      var training = new Training(Path.of(args[0]));
-      if (args[1].equals("voters")) {
-        training.runVoters();
-      } else {
-        training.runAll();
-      }
+      training.run();
     } catch (Exception e) {
       LoggerFactory.getLogger(Training.class).error("the training has failed", e);
       Runtime.getRuntime().halt(RosterCommand.FAILED);
@@ -209,7 +220,7 @@ final class Training {
     return node;
   }
 
-  private static void awaitReady(RosterNode node) throws InterruptedException {
+  static void awaitReady(RosterNode node) throws InterruptedException {
     if (!node.awaitReady(WAIT)) {
       throw new IllegalStateException(node.view().readiness().failing());
     }
