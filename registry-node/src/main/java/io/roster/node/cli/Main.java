@@ -107,6 +107,7 @@ public final class Main implements Runnable {
       StopSignals.dropOthers();
     }
     configureLogging();
+    System.setProperty("picocli.disable.closures", "true"); // its search for Groovy opens all jars
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     StopSignals.exit(run(out, err, args));
