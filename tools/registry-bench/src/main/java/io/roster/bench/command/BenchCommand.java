@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.roster.bench.BenchOptions;
 import io.roster.bench.Effort;
 import io.roster.bench.Suite;
+import io.roster.bench.growth.GrowthCommand;
 import io.roster.bench.local.FootprintWorkloads;
 import io.roster.bench.local.MessageWorkloads;
 import io.roster.bench.local.RegistryWorkloads;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = "Runs benchmarks and compares Roster with other systems.",
-    subcommands = ScaleCommand.class)
+    subcommands = {GrowthCommand.class, ScaleCommand.class})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class BenchCommand implements RosterCommand {
   private static final String EXIT_CODES =
@@ -58,7 +59,8 @@ public final class BenchCommand implements RosterCommand {
   @Override
   public Integer call() {
     throw new ParameterException(
-        spec.commandLine(), "expected a suite: local, remote, names, workers, scale or split");
+        spec.commandLine(),
+        "expected a suite: local, remote, names, workers, growth, scale or split");
   }
 
   @Command(description = "Processes on one node.", footer = EXIT_CODES)
