@@ -21,6 +21,8 @@ sealed interface Op {
 
   record DeleteChild(String id, ReplyTo<ChildResult> replyTo) implements Op {}
 
+  record FindChild(String id, ReplyTo<Optional<ChildInfo>> replyTo) implements Op {}
+
   record ListChildren(ReplyTo<List<ChildInfo>> replyTo) implements Op {}
 
   record CountChildren(ReplyTo<ChildCounts> replyTo) implements Op {}

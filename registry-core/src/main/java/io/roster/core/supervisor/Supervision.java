@@ -103,7 +103,7 @@ record Supervision(
     children.awaitRestarts(this::applyFailedRestart);
   }
 
-  private Optional<Child> find(String id) {
+  Optional<Child> find(String id) {
     children.byId(id).ifPresent(child -> children.awaitRestart(child, this::applyFailedRestart));
     return children.byId(id);
   }

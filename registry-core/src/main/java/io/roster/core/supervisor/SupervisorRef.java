@@ -114,7 +114,7 @@ public final class SupervisorRef {
   }
 
   public Optional<ChildInfo> child(String id) {
-    return children().stream().filter(child -> child.id().equals(id)).findFirst();
+    return ask(replyTo -> new Op.FindChild(id, replyTo));
   }
 
   public ChildCounts counts() {

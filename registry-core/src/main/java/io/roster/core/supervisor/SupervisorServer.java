@@ -77,6 +77,7 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
       case Op.TerminateProcess(Pid pid, var replyTo) -> state.terminate(state.find(pid), replyTo);
       case Op.RestartChild(String id, var replyTo) -> end = state.restartChild(id, replyTo);
       case Op.DeleteChild(String id, var replyTo) -> state.deleteChild(id, replyTo);
+      case Op.FindChild(String id, var replyTo) -> replyTo.reply(state.find(id).map(Child::info));
       case Op.ListChildren(var replyTo) -> {
         state.awaitRestarts();
         replyTo.reply(state.children().inOrder().stream().map(Child::info).toList());

@@ -51,6 +51,17 @@ class ManyChildrenTest extends SupervisorCase {
         .toList();
   }
 
+  @Test
+  void finding_a_child_does_not_scan_siblings() {
+    SupervisorRef supervisor = node.system().start(Supervisor.oneForOne(worker("wanted")));
+    AtomicInteger scans = countScans(supervisor.pid().orElseThrow());
+
+    assertThat(supervisor.child("wanted").flatMap(ChildInfo::pid)).isPresent();
+    assertThat(supervisor.child("other")).isEmpty();
+
+    assertThat(scans).hasValue(0);
+  }
+
   @ParameterizedTest(name = "dynamic: {0}, of {1}")
   @CsvSource({"false, 10", "false, 1000", "true, 10", "true, 1000"})
   void start_and_exit_do_not_scan_siblings(boolean dynamic, int count) {
