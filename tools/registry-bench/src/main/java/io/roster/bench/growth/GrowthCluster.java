@@ -38,9 +38,6 @@ final class GrowthCluster {
   private static final String[] NAMES = {"a", "b", "c"};
   private static final Pattern NEXT_PAGE = Pattern.compile("<(.*)>.*");
 
-  /** Fewer than by default, so that the cluster starts sooner and a shard has more workers. */
-  private static final int SHARDS = 16;
-
   final List<RosterNode> nodes = new ArrayList<>();
   final RosterClient client;
   final Path folder;
@@ -69,12 +66,12 @@ final class GrowthCluster {
               .withAdminToken(adminToken)
               .withHttp(InetAddress.getLoopbackAddress(), 0, tokens)
               .withDataDirectory(folder.resolve(name));
-      if (store != Store.NONE) {
-        options =
-            options
-                .withStore(store == Store.MEMORY ? "memory" : sqliteUrl())
-                .withStoreShards(SHARDS);
-      }
+      options =
+          switch (store) {
+            case NONE -> options;
+            case MEMORY -> options.withStore("memory");
+            case SQLITE -> options.withStore(sqliteUrl());
+          };
       if (!nodes.isEmpty()) {
         options = options.seeds(text(nodes.getFirst().gossipAddress()));
       }

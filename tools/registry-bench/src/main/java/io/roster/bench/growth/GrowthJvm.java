@@ -1,11 +1,13 @@
 package io.roster.bench.growth;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Stopwatch;
 import io.roster.bench.growth.GrowthTable.Row;
 import io.roster.bench.growth.GrowthTable.Section;
 import io.roster.bench.load.Requests;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -93,21 +95,21 @@ public final class GrowthJvm {
     return given;
   }
 
-  /** Returns the mean of the runs. */
+  /** Returns the median of the runs. A short row runs three times, to outvote one disturbance. */
   private Spent repeat(Row row, Trial preparation) throws Exception {
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(enoughMillis);
-    Spent sum = Spent.NONE;
-    int runs = 0;
+    var clock = Stopwatch.createStarted();
+    var runs = new ArrayList<Spent>();
     do {
-      var trial = new Trial(cluster, preparation.size, new Random(seed + ++runs), preparation);
+      var trial =
+          new Trial(cluster, preparation.size, new Random(seed + 1 + runs.size()), preparation);
       unfinished.incrementAndGet();
       try {
-        sum = sum.plus(trial.measure(row.work()));
+        runs.add(trial.measure(row.work()));
       } finally {
         trial.close();
         unfinished.decrementAndGet();
       }
-    } while (System.nanoTime() - end < 0);
-    return sum.dividedBy(runs);
+    } while (clock.elapsed().toMillis() < (runs.size() < 3 ? 3 : 1) * enoughMillis);
+    return Spent.median(runs);
   }
 }

@@ -56,6 +56,18 @@ final class GrowthRun {
   }
 
   void measure(Mode mode, Predicate<String> isWanted) throws IOException, InterruptedException {
+    try {
+      measureSections(mode, isWanted);
+    } catch (IllegalStateException e) {
+      failures.add(
+          "%s: skipped the remaining rows, because no cluster started: %s"
+              .formatted(mode, e.getMessage()));
+    }
+    endChild();
+  }
+
+  private void measureSections(Mode mode, Predicate<String> isWanted)
+      throws IOException, InterruptedException {
     Store store = Store.NONE;
     for (Section section : SECTIONS) {
       if (section.store() != store) {
@@ -77,7 +89,6 @@ final class GrowthRun {
             .ifPresent(this::add);
       }
     }
-    endChild();
   }
 
   private void add(GrowthResult result) {

@@ -30,7 +30,7 @@ final class LeaseRows {
   private LeaseRows() {}
 
   static void addTo(GrowthTable table) {
-    table.section("one lease", 500);
+    table.section("one lease", 300);
     table.row("client fills, closes", t -> fill(t, t.client));
     table.row("node fills, closes", t -> fill(t, t.b));
 
@@ -106,7 +106,7 @@ final class LeaseRows {
 
     table.section(
         "held leases",
-        300,
+        200,
         t -> {
           var leases = new ConcurrentLinkedQueue<Lease>();
           t.keep(() -> each(List.copyOf(leases), Lease::close));
@@ -201,8 +201,8 @@ final class LeaseRows {
 
   private static void fill(Trial t, ClusterRegistry registry) throws Exception {
     try (Lease lease = registry.lease(TTL)) {
-      var results = t.names.stream().map(name -> lease.registerAsync(name, t.metadata())).toList();
-      results.forEach(result -> expect(true, result.join()));
+      Trial.inBatches(
+          t.names, name -> lease.registerAsync(name, t.metadata()), result -> expect(true, result));
     }
     t.awaitNoNames();
   }

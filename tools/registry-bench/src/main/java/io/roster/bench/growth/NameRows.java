@@ -9,7 +9,6 @@ import static io.roster.bench.growth.Trial.expect;
 import static io.roster.bench.growth.Trial.expectA;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toMap;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -23,6 +22,7 @@ import io.roster.net.client.LiveNames;
 import io.roster.node.names.NameEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -33,7 +33,7 @@ final class NameRows {
   private NameRows() {}
 
   static void addTo(GrowthTable table) {
-    table.section("names", 1_000);
+    table.section("names", 300);
     table.row(
         "register, exit",
         t -> {
@@ -44,13 +44,13 @@ final class NameRows {
         "of one process: register, unregister",
         t -> {
           Pid owner = t.idle();
-          t.a
-              .names()
-              .registerAll(t.names.stream().collect(toMap(ProcessName::new, _ -> owner)))
-              .values()
-              .forEach(NameRows::expectRegistered);
+          Trial.inBatches(
+              t.names,
+              name -> t.a.names().registerAsync(new ProcessName(name), owner, Map.of()),
+              NameRows::expectRegistered);
           each(t.shuffled(t.names), name -> expect(true, t.a.names().unregister(name, owner)));
         });
+    table.section("names", 1_000);
     table.row(
         "processes await one name",
         t -> {
@@ -74,6 +74,7 @@ final class NameRows {
           t.register(List.of(name));
           await(() -> woken.get() == t.size);
         });
+    table.section("names", 300);
     table.row(
         "watch each prefix, register",
         t -> {
@@ -127,7 +128,7 @@ final class NameRows {
           watches.forEach(lines -> expect(true, lines.anyMatch("event: registered"::equals)));
         });
 
-    table.section("registered names", 2_000, t -> t.register(t.names));
+    table.section("registered names", 1_000, t -> t.register(t.names));
     table.row(
         "whereis",
         t -> t.given().names.forEach(name -> expect(true, t.b.names().whereis(name).isPresent())));

@@ -225,7 +225,7 @@ final class ProcessRows {
           takeOver(t, owners, t.a, t.a.system().names());
         });
 
-    table.section("supervisors", 300);
+    table.section("supervisors", 100);
     table.row(
         "global standby children take over",
         t -> takeOver(t, t.register(t.names), t.b, t.b.names()));

@@ -1,9 +1,12 @@
 package io.roster.bench.growth;
 
+import com.google.common.collect.Lists;
+import com.google.common.math.Quantiles;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -59,7 +62,9 @@ record Spent(double cpuMillis, double allocatedBytes) {
     return new Spent(cpuMillis + other.cpuMillis, allocatedBytes + other.allocatedBytes);
   }
 
-  Spent dividedBy(int runs) {
-    return new Spent(cpuMillis / runs, allocatedBytes / runs);
+  static Spent median(List<Spent> runs) {
+    return new Spent(
+        Quantiles.median().compute(Lists.transform(runs, Spent::cpuMillis)),
+        Quantiles.median().compute(Lists.transform(runs, Spent::allocatedBytes)));
   }
 }

@@ -3,6 +3,8 @@ package io.roster.bench.growth;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import io.roster.bench.BenchServer;
 import io.roster.bench.Harness;
 import io.roster.core.identity.Pid;
@@ -26,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +41,7 @@ final class Trial {
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private static final int CALLERS = 32;
+  private static final int BATCH = 250;
   private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCXYZ0123456789-_.";
   private static final AtomicInteger SERIALS = new AtomicInteger();
 
@@ -152,12 +157,11 @@ final class Trial {
   /** Gives each name to a new process of node a, and waits until all nodes know. */
   List<Pid> register(List<String> wanted) throws Exception {
     List<Pid> owners = idle(wanted.size());
-    var results = new ArrayList<CompletableFuture<Registration>>();
-    for (int i = 0; i < wanted.size(); i++) {
-      results.add(
-          a.names().registerAsync(new ProcessName(wanted.get(i)), owners.get(i), metadata()));
-    }
-    results.forEach(result -> expectA(Registration.Registered.class, result.join()));
+    var entries = Streams.zip(wanted.stream(), owners.stream(), Map::entry).toList();
+    inBatches(
+        entries,
+        it -> a.names().registerAsync(new ProcessName(it.getKey()), it.getValue(), metadata()),
+        result -> expectA(Registration.Registered.class, result));
     for (RosterNode node : cluster.nodes) {
       awaitEach(wanted, name -> node.names().whereis(name).isPresent());
     }
@@ -191,6 +195,14 @@ final class Trial {
             step.run(items.get(i));
           }
         });
+  }
+
+  /** Keeps few requests pending, so that none times out on a slow machine. */
+  static <T, R> void inBatches(
+      List<T> items, Function<T, CompletableFuture<R>> request, Consumer<R> check) {
+    for (List<T> batch : Lists.partition(items, BATCH)) {
+      batch.stream().map(request).toList().forEach(result -> check.accept(result.join()));
+    }
   }
 
   static void await(Poll.Check<Exception> condition) throws Exception {

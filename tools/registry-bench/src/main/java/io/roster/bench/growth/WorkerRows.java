@@ -35,7 +35,7 @@ final class WorkerRows {
 
   static void addTo(GrowthTable table) {
     // First, because the store keeps a row for each deleted worker for a while.
-    table.section("stored workers", 300, WorkerRows::create);
+    table.section("stored workers", 200, WorkerRows::create);
     if (table.store() == GrowthTable.Store.SQLITE) {
       table.row(
           "query the view",
