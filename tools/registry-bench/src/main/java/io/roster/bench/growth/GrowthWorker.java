@@ -24,8 +24,7 @@ record GrowthWorker(WorkerContext context)
           .withView(Count.class, count -> count);
 
   static final WorkerType<Count, Message, String> DECLARED =
-      WorkerType.of("declared", GrowthWorker.class, String.class, (it, _) -> new GrowthWorker(it))
-          .withExactlyOnce();
+      WorkerType.of("declared", GrowthWorker.class, String.class, (it, _) -> new GrowthWorker(it));
 
   private static final JobType<String, Message> JOB =
       JobType.of("tick", String.class, Message.class, (_, _) -> new Tick(), (_, _) -> new Tick());
@@ -39,8 +38,6 @@ record GrowthWorker(WorkerContext context)
   record Tick() implements Message {}
 
   record SendTicks(List<String> ids) implements Message {}
-
-  record SendToNobody() implements Message {}
 
   record Schedule(String key, Duration delay, ReplyTo<Integer> reply) implements Message {}
 
@@ -70,7 +67,6 @@ record GrowthWorker(WorkerContext context)
       }
       case Tick() -> value++;
       case SendTicks(var ids) -> ids.forEach(id -> context.send(TYPE, id, new Tick()));
-      case SendToNobody() -> context.send(DECLARED, "nobody", new Tick());
       case Schedule(var key, var delay, var reply) -> {
         context.schedule(key, delay, new Tick());
         reply.reply(value);

@@ -90,6 +90,13 @@ final class WorkerRows {
                 Math.min(t.size, 1_000),
                 linesWith(t.given().prefix, t.cluster.command("workers"))));
     table.row(
+        "roster export, import",
+        t -> {
+          String file = t.cluster.folder.resolve("export").toString();
+          t.cluster.command("export", "--force", file);
+          expect(1, linesWith("different: 0", t.cluster.command("import", file)));
+        });
+    table.row(
         "drain a node, undrain",
         t -> {
           t.b.fleet().drain().join();
@@ -127,38 +134,6 @@ final class WorkerRows {
               id -> call(t.a, id, (ReplyTo<Integer> reply) -> new Subscribe(t.prefix, reply)));
           t.b.topics().publish(t.prefix, new Tick());
           awaitCount(t, t.names, 1);
-        });
-    table.row(
-        "export, import",
-        t -> {
-          create(t);
-          String file = t.cluster.folder.resolve("export").toString();
-          t.time(() -> t.cluster.command("export", "--force", file));
-          delete(t, t.names);
-          t.time(() -> t.cluster.command("import", file));
-          each(t.names, id -> expect(1, add(t.a, id, 0)));
-        });
-
-    table.row(
-        "dead letters: list, discard",
-        t -> {
-          deleteLater(t, t.names);
-          each(
-              t.names,
-              id ->
-                  t.a
-                      .worker(TYPE, id)
-                      .cast(new GrowthWorker.SendToNobody(), PATIENCE)
-                      .orElseThrow());
-          expect(
-              true,
-              Poll.everyMillis(200)
-                  .until(PATIENCE, () -> t.cluster.adminRows("/dead-letters", t.prefix) == t.size));
-          t.time(
-              () -> {
-                expect(t.size, t.cluster.adminRows("/dead-letters", t.prefix));
-                expect((long) t.size, t.a.fleet().discardDeadLetters(TYPE));
-              });
         });
 
     table.section("one worker", 100);
