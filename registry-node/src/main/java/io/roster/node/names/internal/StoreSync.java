@@ -45,7 +45,7 @@ final class StoreSync {
   private static final int RELEASE_ATTEMPTS_MAX = 60;
 
   /** How long releases wait for the end of a mass exit. */
-  private static final long YIELD_NANOS = 10_000_000_000L;
+  private static final long YIELD_NANOS = 30_000_000_000L;
 
   private final TableState state;
   private final int inFlightMax;

@@ -56,7 +56,7 @@ class StoreSyncTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 1", "true, 10"})
+  @CsvSource({"false, 1", "true, 30"})
   void releases_wait_for_the_backlog_of_exits_but_not_for_ever(boolean stays, int seconds) {
     Pid pid = register(10);
     table.followExitBacklog(() -> true);
