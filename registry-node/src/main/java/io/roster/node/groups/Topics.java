@@ -148,9 +148,10 @@ public final class Topics {
 
   /** Checks again after a change, because another thread may have changed the count meanwhile. */
   private void index(String topic) {
-    boolean hasChanged = true;
-    while (hasChanged) {
-      hasChanged = count(topic) > 0 ? sorted.add(topic) : sorted.remove(topic);
+    boolean isUsed = count(topic) > 0;
+    boolean hasChanged = isUsed ? sorted.add(topic) : sorted.remove(topic);
+    if (hasChanged && isUsed != (count(topic) > 0)) {
+      index(topic);
     }
   }
 
