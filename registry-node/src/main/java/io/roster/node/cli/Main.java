@@ -39,7 +39,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.ServiceLoader;
-import java.util.ServiceLoader.Provider;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -190,7 +189,8 @@ public final class Main implements Runnable {
     return Stream.<Supplier<Stream<? extends AnnotatedElement>>>of(
             () -> CommandLine.getCommandMethods(AdminCommands.class, null).stream(),
             COMMANDS::stream,
-            () -> ServiceLoader.load(RosterCommand.class).stream().map(Provider::type))
+            () ->
+                ServiceLoader.load(RosterCommand.class).stream().map(ServiceLoader.Provider::type))
         .flatMap(Supplier::get);
   }
 

@@ -220,7 +220,7 @@ class ManyObjectsTest {
       }
       case CLIENT, CLIENT_THROUGH_LINK -> {
         RosterClient client = path == Path.CLIENT ? clientOfB : clientOfA;
-        yield client.callAsync(client.ref(name).target(), draw::apply, LONG);
+        yield client.callAsync(client.ref(name).target(), draw, LONG);
       }
       case WORKER_OVER_LINK -> a.worker(type, idsOnB.get(receiver)).callAsync(draw, LONG);
       case WORKER_FROM_CLIENT -> clientOfB.worker(type, idsOnB.get(receiver)).callAsync(draw, LONG);

@@ -77,7 +77,7 @@ class AdminListsIT {
     addSessions(100, 5_000);
 
     for (String list : lists) {
-      assertThat(allocatedBytes(list)).as(list).isLessThan(2 * before.get(list));
+      assertThat(allocatedBytes(list)).as(list).isLessThan(2 * before.getOrDefault(list, 0L));
     }
   }
 
