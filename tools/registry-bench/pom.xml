@@ -48,6 +48,17 @@
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>
+      <artifactId>registry-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-logging</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
       <artifactId>registry-sql</artifactId>
     </dependency>
     <dependency>
@@ -110,6 +121,11 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-commons</artifactId>
+      <version>5.1.1</version>
     </dependency>
     <!-- ZooKeeper's server needs these two, but declares them as provided. -->
     <dependency>

@@ -17,6 +17,7 @@ final class GrowthTable {
     ProcessRows.addTo(table);
     NameRows.addTo(table);
     LeaseRows.addTo(table);
+    SpringRows.addTo(table);
     MessagingRows.addTo(table);
     table.store = Store.MEMORY;
     WorkerRows.addTo(table);
