@@ -79,8 +79,8 @@ final class GrowthCluster {
       nodes.add(RosterNode.builder(options).module(module).withoutShutdownHook().start());
     }
     for (RosterNode node : nodes) {
-      Trial.expect(true, node.awaitReady(Trial.PATIENCE));
-      Trial.await(() -> node.nodes().list().size() == NAMES.length - 1);
+      GrowthTrial.expect(true, node.awaitReady(GrowthTrial.PATIENCE));
+      GrowthTrial.await(() -> node.nodes().list().size() == NAMES.length - 1);
     }
     client = connect();
   }

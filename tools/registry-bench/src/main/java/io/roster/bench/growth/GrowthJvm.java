@@ -28,7 +28,7 @@ public final class GrowthJvm {
   private final AtomicInteger unfinished = new AtomicInteger();
 
   private @Nullable Section prepared;
-  private @Nullable Trial given;
+  private @Nullable GrowthTrial given;
 
   private GrowthJvm(GrowthCluster cluster, long seed, long enoughMillis) {
     this.cluster = cluster;
@@ -72,7 +72,7 @@ public final class GrowthJvm {
     List<String> words = Splitter.on(' ').splitToList(request);
     Section section = GrowthTable.SECTIONS.get(Integer.parseInt(words.get(0)));
     Row row = section.rows().get(Integer.parseInt(words.get(1)));
-    Trial preparation = prepare(section, Integer.parseInt(words.get(2)));
+    GrowthTrial preparation = prepare(section, Integer.parseInt(words.get(2)));
     if (Boolean.parseBoolean(words.get(3)) && enoughMillis > 0) {
       var _ = repeat(row, preparation);
     }
@@ -81,14 +81,14 @@ public final class GrowthJvm {
     return new double[] {usage.cpuMillis(), usage.allocatedBytes()};
   }
 
-  private Trial prepare(Section section, int size) throws Exception {
+  private GrowthTrial prepare(Section section, int size) throws Exception {
     if (given == null || given.size != size || !section.equals(prepared)) {
       unfinished.incrementAndGet();
       if (given != null) {
         given.close();
       }
       prepared = section;
-      given = new Trial(cluster, size, new Random(seed), null);
+      given = new GrowthTrial(cluster, size, new Random(seed), null);
       section.given().run(given);
       unfinished.decrementAndGet();
     }
@@ -96,12 +96,13 @@ public final class GrowthJvm {
   }
 
   /** Returns the median of the runs. A short row runs three times, to outvote one disturbance. */
-  private Spent repeat(Row row, Trial preparation) throws Exception {
+  private Spent repeat(Row row, GrowthTrial preparation) throws Exception {
     var clock = Stopwatch.createStarted();
     var runs = new ArrayList<Spent>();
     do {
       var trial =
-          new Trial(cluster, preparation.size, new Random(seed + 1 + runs.size()), preparation);
+          new GrowthTrial(
+              cluster, preparation.size, new Random(seed + 1 + runs.size()), preparation);
       unfinished.incrementAndGet();
       try {
         runs.add(trial.measure(row.work()));

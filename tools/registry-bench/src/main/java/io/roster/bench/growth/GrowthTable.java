@@ -60,7 +60,7 @@ final class GrowthTable {
 
   /** Throws if the result is wrong. */
   interface Work {
-    void run(Trial trial) throws Exception;
+    void run(GrowthTrial trial) throws Exception;
   }
 
   record Row(String title, Work work) {}

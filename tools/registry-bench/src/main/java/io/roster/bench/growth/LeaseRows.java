@@ -1,13 +1,13 @@
 package io.roster.bench.growth;
 
 import static io.roster.bench.growth.GrowthCluster.escape;
+import static io.roster.bench.growth.GrowthTrial.PATIENCE;
+import static io.roster.bench.growth.GrowthTrial.await;
+import static io.roster.bench.growth.GrowthTrial.awaitEach;
+import static io.roster.bench.growth.GrowthTrial.each;
+import static io.roster.bench.growth.GrowthTrial.expect;
+import static io.roster.bench.growth.GrowthTrial.expectA;
 import static io.roster.bench.growth.NameRows.linesWith;
-import static io.roster.bench.growth.Trial.PATIENCE;
-import static io.roster.bench.growth.Trial.await;
-import static io.roster.bench.growth.Trial.awaitEach;
-import static io.roster.bench.growth.Trial.each;
-import static io.roster.bench.growth.Trial.expect;
-import static io.roster.bench.growth.Trial.expectA;
 
 import io.roster.bench.Harness;
 import io.roster.net.client.Announcement;
@@ -199,26 +199,27 @@ final class LeaseRows {
         });
   }
 
-  private static void fill(Trial t, ClusterRegistry registry) throws Exception {
+  private static void fill(GrowthTrial t, ClusterRegistry registry) throws Exception {
     try (Lease lease = registry.lease(TTL)) {
-      Trial.inBatches(
+      GrowthTrial.inBatches(
           t.names, name -> lease.registerAsync(name, t.metadata()), result -> expect(true, result));
     }
     t.awaitNoNames();
   }
 
   /** Opens a lease, and returns its header. */
-  private static String[] httpLease(Trial t) throws Exception {
+  private static String[] httpLease(GrowthTrial t) throws Exception {
     var reply = t.cluster.http("POST", "lease?ttlMs=" + TTL.toMillis(), "");
     return new String[] {"Roster-Lease", reply.get("lease").getAsString()};
   }
 
-  private static void expectRising(Trial t, Collection<Long> tokens) {
+  private static void expectRising(GrowthTrial t, Collection<Long> tokens) {
     expect(t.size, tokens.size());
     expect(tokens.stream().distinct().sorted().toList(), List.copyOf(tokens));
   }
 
-  private static List<Election> campaign(Trial t, ClusterRegistry registry, AtomicInteger terms) {
+  private static List<Election> campaign(
+      GrowthTrial t, ClusterRegistry registry, AtomicInteger terms) {
     Election.Leader leader =
         _ -> {
           terms.incrementAndGet();

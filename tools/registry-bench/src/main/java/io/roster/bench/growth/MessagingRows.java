@@ -1,13 +1,13 @@
 package io.roster.bench.growth;
 
 import static io.roster.bench.growth.GrowthCluster.escape;
+import static io.roster.bench.growth.GrowthTrial.PATIENCE;
+import static io.roster.bench.growth.GrowthTrial.await;
+import static io.roster.bench.growth.GrowthTrial.awaitEach;
+import static io.roster.bench.growth.GrowthTrial.each;
+import static io.roster.bench.growth.GrowthTrial.expect;
+import static io.roster.bench.growth.GrowthTrial.expectA;
 import static io.roster.bench.growth.NameRows.linesWith;
-import static io.roster.bench.growth.Trial.PATIENCE;
-import static io.roster.bench.growth.Trial.await;
-import static io.roster.bench.growth.Trial.awaitEach;
-import static io.roster.bench.growth.Trial.each;
-import static io.roster.bench.growth.Trial.expect;
-import static io.roster.bench.growth.Trial.expectA;
 import static java.util.stream.Collectors.toMap;
 
 import com.google.common.collect.Streams;
@@ -345,19 +345,19 @@ final class MessagingRows {
         .process(SERVER, _ -> PlainProcess.of(ProcessContext::receive));
   }
 
-  private static Pid join(Trial t, Groups scope, String group) {
+  private static Pid join(GrowthTrial t, Groups scope, String group) {
     Pid pid = t.idle();
     expect(GroupResult.OK, scope.join(group, pid));
     return pid;
   }
 
   /** The changes of node a arrive in order, so all have arrived when one more has. */
-  private static void awaitGroups(Trial t) throws Exception {
+  private static void awaitGroups(GrowthTrial t) throws Exception {
     Pid pid = join(t, t.a.groups(), "last");
     awaitEach(t.cluster.nodes, node -> node.groups().members("last").contains(pid));
   }
 
-  private static void subscribe(Trial t, Workers subscriber) throws Exception {
+  private static void subscribe(GrowthTrial t, Workers subscriber) throws Exception {
     Set<String> received = ConcurrentHashMap.newKeySet();
     var subscriptions = new ConcurrentLinkedQueue<TopicSubscription>();
     each(
@@ -368,14 +368,14 @@ final class MessagingRows {
     each(t.shuffled(subscriptions), TopicSubscription::close);
   }
 
-  private static Tree tree(Trial t) {
+  private static Tree tree(GrowthTrial t) {
     var leaves =
         t.names.stream().map(name -> new Tree(t.text(5), Set.of(), Map.of(), List.of())).toList();
     var counts = t.oneIn(10).stream().collect(toMap(name -> name, String::length));
     return new Tree(t.names.getLast(), Set.copyOf(t.oneIn(10)), counts, leaves);
   }
 
-  private static String echoServer(Trial t) throws Exception {
+  private static String echoServer(GrowthTrial t) throws Exception {
     String name = t.names.getFirst();
     Pid pid =
         t.own(
@@ -392,7 +392,7 @@ final class MessagingRows {
     return name;
   }
 
-  private static void echo(Trial t, BiFunction<String, Tree, CallResult<Tree>> call)
+  private static void echo(GrowthTrial t, BiFunction<String, Tree, CallResult<Tree>> call)
       throws Exception {
     Tree tree = tree(t);
     String name = echoServer(t);

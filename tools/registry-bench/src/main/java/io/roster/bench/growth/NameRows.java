@@ -1,12 +1,12 @@
 package io.roster.bench.growth;
 
 import static io.roster.bench.growth.GrowthCluster.escape;
-import static io.roster.bench.growth.Trial.PATIENCE;
-import static io.roster.bench.growth.Trial.await;
-import static io.roster.bench.growth.Trial.awaitEach;
-import static io.roster.bench.growth.Trial.each;
-import static io.roster.bench.growth.Trial.expect;
-import static io.roster.bench.growth.Trial.expectA;
+import static io.roster.bench.growth.GrowthTrial.PATIENCE;
+import static io.roster.bench.growth.GrowthTrial.await;
+import static io.roster.bench.growth.GrowthTrial.awaitEach;
+import static io.roster.bench.growth.GrowthTrial.each;
+import static io.roster.bench.growth.GrowthTrial.expect;
+import static io.roster.bench.growth.GrowthTrial.expectA;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
@@ -44,7 +44,7 @@ final class NameRows {
         "of one process: register, unregister",
         t -> {
           Pid owner = t.idle();
-          Trial.inBatches(
+          GrowthTrial.inBatches(
               t.names,
               name -> t.a.names().registerAsync(new ProcessName(name), owner, Map.of()),
               NameRows::expectRegistered);
@@ -292,11 +292,11 @@ final class NameRows {
     expectA(Registration.Registered.class, result);
   }
 
-  private static void expectRegisteredEvents(Trial t, Stream<String> lines) {
+  private static void expectRegisteredEvents(GrowthTrial t, Stream<String> lines) {
     expect((long) t.size, lines.filter("event: registered"::equals).limit(t.size).count());
   }
 
-  private static void follow(Trial t, ClusterRegistry registry) throws Exception {
+  private static void follow(GrowthTrial t, ClusterRegistry registry) throws Exception {
     LiveNames copy = t.keep(registry.follow(t.prefix));
     List<Pid> owners = t.register(t.names);
     awaitEach(t.names, name -> copy.get(name).isPresent());

@@ -1,10 +1,10 @@
 package io.roster.bench.growth;
 
-import static io.roster.bench.growth.Trial.PATIENCE;
-import static io.roster.bench.growth.Trial.await;
-import static io.roster.bench.growth.Trial.awaitEach;
-import static io.roster.bench.growth.Trial.expect;
-import static io.roster.bench.growth.Trial.expectA;
+import static io.roster.bench.growth.GrowthTrial.PATIENCE;
+import static io.roster.bench.growth.GrowthTrial.await;
+import static io.roster.bench.growth.GrowthTrial.awaitEach;
+import static io.roster.bench.growth.GrowthTrial.expect;
+import static io.roster.bench.growth.GrowthTrial.expectA;
 
 import com.google.common.collect.Streams;
 import io.roster.bench.BenchServer;
@@ -250,7 +250,8 @@ final class ProcessRows {
     return ChildSpec.worker(id, BenchServer::new);
   }
 
-  private static void restart(Trial t, RestartStrategy strategy, int killed) throws Exception {
+  private static void restart(GrowthTrial t, RestartStrategy strategy, int killed)
+      throws Exception {
     ProcessSystem system = t.a.system();
     var children = t.names.stream().map(id -> child(id).named(id)).toList();
     SupervisorRef supervisor = system.start(Supervisor.of(strategy, children).withLimit(NO_LIMIT));
@@ -260,8 +261,8 @@ final class ProcessRows {
     expect(true, supervisor.stop(PATIENCE).isPresent());
   }
 
-  private static void takeOver(Trial t, List<Pid> owners, RosterNode node, NameRegistry registry)
-      throws Exception {
+  private static void takeOver(
+      GrowthTrial t, List<Pid> owners, RosterNode node, NameRegistry registry) throws Exception {
     var children =
         t.names.stream()
             .map(id -> child(id).named(new Via(registry, new ProcessName(id))).standingBy())

@@ -20,7 +20,7 @@ record Spent(double cpuMillis, double allocatedBytes) {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   /** Misses the CPU time of a platform thread that ends before {@code work} does. */
-  static Spent of(Trial.Step work) throws Exception {
+  static Spent of(GrowthTrial.Step work) throws Exception {
     Map<Long, Long> before = cpuNanosOfOthers();
     long allocated = -THREADS.getTotalThreadAllocatedBytes();
     long nanos = -ownCpuNanos();

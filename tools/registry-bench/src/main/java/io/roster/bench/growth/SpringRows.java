@@ -1,7 +1,7 @@
 package io.roster.bench.growth;
 
-import static io.roster.bench.growth.Trial.await;
-import static io.roster.bench.growth.Trial.expect;
+import static io.roster.bench.growth.GrowthTrial.await;
+import static io.roster.bench.growth.GrowthTrial.expect;
 
 import io.roster.core.identity.Pid;
 import java.util.List;
@@ -28,7 +28,7 @@ final class SpringRows {
     table.row("services come and go", t -> discover(t, i -> "service-" + i));
   }
 
-  private static void discover(Trial t, IntFunction<String> serviceOf) throws Exception {
+  private static void discover(GrowthTrial t, IntFunction<String> serviceOf) throws Exception {
     var context =
         new SpringApplicationBuilder(Application.class)
             .bannerMode(Banner.Mode.OFF)

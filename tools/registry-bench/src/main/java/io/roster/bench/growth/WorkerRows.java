@@ -1,13 +1,13 @@
 package io.roster.bench.growth;
 
 import static io.roster.bench.growth.GrowthCluster.escape;
+import static io.roster.bench.growth.GrowthTrial.PATIENCE;
+import static io.roster.bench.growth.GrowthTrial.await;
+import static io.roster.bench.growth.GrowthTrial.each;
+import static io.roster.bench.growth.GrowthTrial.expect;
+import static io.roster.bench.growth.GrowthTrial.expectA;
 import static io.roster.bench.growth.GrowthWorker.TYPE;
 import static io.roster.bench.growth.NameRows.linesWith;
-import static io.roster.bench.growth.Trial.PATIENCE;
-import static io.roster.bench.growth.Trial.await;
-import static io.roster.bench.growth.Trial.each;
-import static io.roster.bench.growth.Trial.expect;
-import static io.roster.bench.growth.Trial.expectA;
 
 import io.roster.bench.growth.GrowthWorker.Add;
 import io.roster.bench.growth.GrowthWorker.Cancel;
@@ -225,16 +225,16 @@ final class WorkerRows {
     return call(caller, id, (ReplyTo<Integer> reply) -> new Add(amount, reply));
   }
 
-  private static void schedule(Trial t, String id, String key, Duration delay) {
+  private static void schedule(GrowthTrial t, String id, String key, Duration delay) {
     var _ = call(t.a, id, (ReplyTo<Integer> reply) -> new Schedule(key, delay, reply));
   }
 
-  private static void create(Trial t) throws InterruptedException {
+  private static void create(GrowthTrial t) throws InterruptedException {
     deleteLater(t, t.names);
     each(t.names, id -> expect(1, add(t.a, id, 1)));
   }
 
-  private static void declare(Trial t) throws InterruptedException {
+  private static void declare(GrowthTrial t) throws InterruptedException {
     t.keep(() -> each(t.names, name -> expect(true, t.a.fleet().stop(name))));
     each(
         t.names,
@@ -242,27 +242,27 @@ final class WorkerRows {
             expectA(WorkerStart.Started.class, t.a.fleet().start(name, GrowthWorker.DECLARED, "")));
   }
 
-  private static String one(Trial t) {
+  private static String one(GrowthTrial t) {
     deleteLater(t, t.names.subList(0, 1));
     return t.names.getFirst();
   }
 
-  private static void deleteLater(Trial t, List<String> ids) {
+  private static void deleteLater(GrowthTrial t, List<String> ids) {
     t.keep(() -> delete(t, ids));
   }
 
-  private static void delete(Trial t, List<String> ids) throws InterruptedException {
+  private static void delete(GrowthTrial t, List<String> ids) throws InterruptedException {
     each(ids, id -> t.a.fleet().stop(TYPE.nameOf(id)));
     expect(List.of(), t.a.ids(TYPE, t.prefix, "", 1));
   }
 
-  private static void awaitCount(Trial t, List<String> ids, int count) throws Exception {
+  private static void awaitCount(GrowthTrial t, List<String> ids, int count) throws Exception {
     each(
         ids,
         id -> expect(true, Poll.everyMillis(50).until(PATIENCE, () -> add(t.a, id, 0) >= count)));
   }
 
-  private static void expectPages(Trial t, Function<String, List<String>> pageAfter) {
+  private static void expectPages(GrowthTrial t, Function<String, List<String>> pageAfter) {
     var ids = new ArrayList<String>();
     for (var page = pageAfter.apply(""); !page.isEmpty(); page = pageAfter.apply(page.getLast())) {
       ids.addAll(page);

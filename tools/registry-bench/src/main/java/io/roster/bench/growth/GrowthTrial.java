@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a row at one size: its inputs, what it has started, and what it has used. */
-final class Trial {
+final class GrowthTrial {
   /** The time limit of a row ends a wait long before this. */
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -58,7 +58,7 @@ final class Trial {
   final List<String> names;
 
   private final Random random;
-  private final @Nullable Trial given;
+  private final @Nullable GrowthTrial given;
   private final Deque<AutoCloseable> started = new ConcurrentLinkedDeque<>();
   private final Queue<Pid> processes = new ConcurrentLinkedQueue<>();
   private @Nullable Spent timed;
@@ -71,7 +71,7 @@ final class Trial {
     void run(T item) throws Exception;
   }
 
-  Trial(GrowthCluster cluster, int size, Random random, @Nullable Trial given) {
+  GrowthTrial(GrowthCluster cluster, int size, Random random, @Nullable GrowthTrial given) {
     this.cluster = cluster;
     this.size = size;
     this.random = random;
@@ -91,7 +91,7 @@ final class Trial {
   }
 
   /** The trial that has prepared the section. */
-  Trial given() {
+  GrowthTrial given() {
     return requireNonNull(given);
   }
 
