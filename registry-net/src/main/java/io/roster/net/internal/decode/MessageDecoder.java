@@ -10,6 +10,9 @@ import io.roster.net.codec.internal.DecodeMeter;
 import io.roster.net.codec.internal.DecodeMeter.Decoding;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.ClusterFeature;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -37,12 +40,12 @@ public final class MessageDecoder {
    * Where a signal comes from.
    *
    * @param lane the key of its lane, which is the serial of the sending process
-   * @param receiver where many senders share the key, signals with different receivers need no
-   *     order. A result of null means that it keeps its order with all others
+   * @param receivers where many senders share the key, only signals with a receiver in common need
+   *     an order. A signal without any keeps its order with all others
    */
-  public record Source(NodeId node, long lane, Supplier<@Nullable Object> receiver) {
+  public record Source(NodeId node, long lane, Supplier<List<?>> receivers) {
     public Source(NodeId node, long lane) {
-      this(node, lane, () -> null);
+      this(node, lane, List::of);
     }
   }
 
@@ -63,11 +66,20 @@ public final class MessageDecoder {
 
   /** Call it before others listen to the links, so that they hear of an end after the signals. */
   public void follow(Transport transport) {
+    // The transport forgets the version of a closing link before its last frames have arrived.
+    Map<NodeId, Integer> versions = new ConcurrentHashMap<>();
     namesPublishers =
         node ->
             node.equals(transport.self())
-                || ClusterFeature.PUBLISHERS.isIn(transport.protocol(node.name()));
-    transport.onLinks(Transport.LinkListener.of(node -> {}, queues::finish));
+                || ClusterFeature.PUBLISHERS.isIn(
+                    versions.computeIfAbsent(node, it -> transport.protocol(it.name())));
+    transport.onLinks(
+        Transport.LinkListener.of(
+            node -> {},
+            node -> {
+              queues.finish(node);
+              versions.remove(node);
+            }));
   }
 
   /** Runs {@code then} now or on another thread, behind the earlier signals of the source. */

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +52,7 @@ final class SenderQueues {
   private record Key(NodeId node, long lane) {}
 
   private record Entry(
-      Task task, Object receiver, Backlog backlog, long bytes, @Nullable ClassLoader loader) {}
+      Task task, List<?> receivers, Backlog backlog, long bytes, @Nullable ClassLoader loader) {}
 
   private final ByteBudget budget;
   private final ThreadPoolExecutor threads;
@@ -89,10 +88,10 @@ final class SenderQueues {
     if (line == null) {
       return false;
     }
-    Object receiver = from.receiver().get();
+    List<?> receivers = from.receivers().get();
     synchronized (this) {
-      return receiver == null
-          || line.receivers.contains(receiver)
+      return receivers.isEmpty()
+          || receivers.stream().anyMatch(line.receivers::contains)
           || line.receivers.contains(ANY_RECEIVER);
     }
   }
@@ -114,9 +113,10 @@ final class SenderQueues {
   }
 
   private Entry entryOf(Source from, int encodedBytes, Task task) {
+    List<?> receivers = from.receivers().get();
     return new Entry(
         task,
-        Objects.requireNonNullElse(from.receiver().get(), ANY_RECEIVER),
+        receivers.isEmpty() ? List.of(ANY_RECEIVER) : receivers,
         budget.named("decoding", from.node().name() + "/" + from.lane()),
         (long) ENTRY_BYTES + encodedBytes,
         Thread.currentThread().getContextClassLoader());
@@ -125,7 +125,7 @@ final class SenderQueues {
   private synchronized void append(Source from, Entry entry) {
     Line line = lines.computeIfAbsent(new Key(from.node(), from.lane()), Line::new);
     line.entries.add(entry);
-    line.receivers.add(entry.receiver);
+    line.receivers.addAll(entry.receivers);
     if (line.entries.size() == 1) {
       threads.execute(line::takeTurn);
     }
@@ -141,7 +141,8 @@ final class SenderQueues {
             action.run();
           }
         };
-    waiting.forEach(line -> add(new Source(node, line.key.lane, () -> arrive), hasTurn -> arrive));
+    waiting.forEach(
+        line -> add(new Source(node, line.key.lane, () -> List.of(arrive)), hasTurn -> arrive));
     arrive.run();
   }
 
@@ -216,7 +217,7 @@ final class SenderQueues {
       synchronized (SenderQueues.this) {
         Entry done = entries.poll();
         if (done != null) {
-          receivers.remove(done.receiver);
+          done.receivers.forEach(receivers::remove);
           done.backlog.release(done.bytes);
         }
         if (entries.isEmpty()) {

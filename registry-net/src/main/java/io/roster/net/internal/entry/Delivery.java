@@ -30,6 +30,7 @@ import io.roster.net.wire.ClientMessage.Recipient;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.FailureCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -169,7 +170,7 @@ final class Delivery {
     }
     // The ticket keeps the order, so the source only lets the recipients take turns.
     node.decoder.decode(
-        new Source(system.node(), message.to().hashCode(), () -> this),
+        new Source(system.node(), message.to().hashCode(), () -> List.of(this)),
         size,
         () -> node.types.decodeFromClient(encoded, system),
         decoded -> {

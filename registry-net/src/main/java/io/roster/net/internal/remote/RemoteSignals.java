@@ -32,6 +32,7 @@ import io.roster.net.wire.SignalEnvelope.CallMonitor;
 import io.roster.net.wire.SignalEnvelope.Content;
 import io.roster.net.wire.SignalWire;
 import io.roster.net.wire.WireException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -247,7 +248,7 @@ public final class RemoteSignals implements RemoteRouter {
 
   private void dispatch(NodeId peer, SignalEnvelope envelope) throws WireException {
     var from = new Pid(peer, envelope.from());
-    var source = new Source(peer, envelope.from(), () -> sharedLaneReceiver(envelope));
+    var source = new Source(peer, envelope.from(), () -> sharedLaneReceivers(envelope));
     switch (envelope.content()) {
       case Content.Body body -> {
         Destination to = destination(envelope);
@@ -275,16 +276,20 @@ public final class RemoteSignals implements RemoteRouter {
     }
   }
 
-  /** All plain threads and clients of a node send as the process with the serial zero. */
-  private @Nullable Object sharedLaneReceiver(SignalEnvelope envelope) {
+  /**
+   * All plain threads and clients of a node send as the process with the serial zero. The address
+   * counts besides its process, because that can change while a message waits.
+   */
+  private List<?> sharedLaneReceivers(SignalEnvelope envelope) {
     if (envelope.from() != 0 || envelope.to().isEmpty()) {
-      return null;
+      return List.of();
     }
     return switch (envelope.to().get()) {
-      case Pid pid -> gateway.latest(pid);
+      case Pid pid -> List.of(pid, gateway.latest(pid));
       case Named named ->
-          system.names().whereis(named.name()).<Object>map(pid -> pid).orElse(named);
-      case Alias alias -> alias;
+          List.of(
+              named, system.names().whereis(named.name()).<Object>map(pid -> pid).orElse(named));
+      case Alias alias -> List.of(alias);
     };
   }
 

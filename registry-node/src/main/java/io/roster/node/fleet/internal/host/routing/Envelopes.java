@@ -49,6 +49,7 @@ import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -244,7 +245,7 @@ public final class Envelopes {
     Optional<Alias> call =
         letter.call() == 0 ? Optional.empty() : Optional.of(new Alias(from, letter.call()));
     decoder.decode(
-        new Source(from, ShardLinks.laneKey(letter.shard()), letter::worker),
+        new Source(from, ShardLinks.laneKey(letter.shard()), () -> List.of(letter.worker())),
         contents.value().size(),
         () -> letter.kind() == ShardEnvelope.Kind.MESSAGE ? decode(contents, call) : NO_BODY,
         decoded -> {
