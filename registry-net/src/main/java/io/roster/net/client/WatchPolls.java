@@ -1,5 +1,7 @@
 package io.roster.net.client;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import java.util.ArrayList;
@@ -36,6 +38,12 @@ final class WatchPolls {
   /** The watches of each session that has a pending poll. Guarded by the lock. */
   private final Map<Long, Set<Long>> sessions = new HashMap<>();
 
+  /**
+   * For a watch that is not yet followed: the sessions whose poll has failed. The lost reply may
+   * have had its first changes. Guarded by the lock.
+   */
+  private final SetMultimap<Long, Long> missed = HashMultimap.create();
+
   WatchPolls(Function<RegistryRequest, CompletableFuture<RegistryReply>> node) {
     this.node = node;
   }
@@ -67,6 +75,10 @@ final class WatchPolls {
 
   /** Returns whether the session is new. */
   private boolean enter(long watch, long session) {
+    if (missed.removeAll(watch).contains(session)) {
+      deliver(watch, END);
+      return false;
+    }
     boolean isNew = !sessions.containsKey(session);
     sessions.computeIfAbsent(session, absent -> new HashSet<>()).add(watch);
     return isNew;
@@ -91,6 +103,7 @@ final class WatchPolls {
     sessions.values().forEach(watches -> watches.remove(watch));
     deliver(watch, END);
     inboxes.remove(watch);
+    missed.removeAll(watch);
   }
 
   private void poll(long session) {
@@ -118,6 +131,10 @@ final class WatchPolls {
       if (!watches.isEmpty()) {
         return true;
       }
+    } else {
+      inboxes.keySet().stream()
+          .filter(watch -> sessions.values().stream().noneMatch(it -> it.contains(watch)))
+          .forEach(watch -> missed.put(watch, session));
     }
     watches.forEach(watch -> deliver(watch, reply.equals(MOVED) ? MOVED : END));
     sessions.remove(session);

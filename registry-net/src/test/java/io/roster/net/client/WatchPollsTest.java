@@ -46,6 +46,22 @@ class WatchPollsTest {
   }
 
   @Test
+  void a_lost_reply_that_overtakes_the_end_of_the_snapshot_ends_the_watch() {
+    var _ = follow(1, 7);
+    WatchInbox late = polls.open(2);
+    WatchInbox moved = polls.open(3);
+
+    requireNonNull(pending.remove(7L)).complete(LOST);
+    polls.follow(2, 7);
+    polls.follow(3, 8);
+    reply(8, new OfWatch(List.of(3L), gone("a")));
+
+    assertThat(pending).containsOnlyKeys(8L);
+    assertThat(late.take()).isEmpty();
+    assertThat(moved.take()).contains(gone("a"));
+  }
+
+  @Test
   void a_failed_poll_ends_only_the_watches_of_its_connection() {
     WatchInbox old = follow(1, 7);
     WatchInbox moved = follow(2, 8);
