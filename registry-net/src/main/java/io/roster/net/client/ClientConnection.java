@@ -113,8 +113,9 @@ final class ClientConnection implements AutoCloseable {
       return operation instanceof Operation.Deliver message ? message.to() : null;
     }
 
+    /** All messages share a key, because different names and a pid can mean one process. */
     long key() {
-      return operation instanceof Operation.Deliver message ? message.to().key() : 0;
+      return operation instanceof Operation.Deliver ? 1 : 0;
     }
   }
 
@@ -284,7 +285,7 @@ final class ClientConnection implements AutoCloseable {
     }
   }
 
-  /** Large messages delay only later ones to their recipient, and take no room from renewals. */
+  /** Large messages delay only later messages, and take no room from renewals. */
   private static Sent transmit(NodeConnection connection, Request request, long key) {
     ByteString frame = ClientWire.encode(request);
     Sent sent = connection.send(frame, key);

@@ -55,7 +55,7 @@ public sealed interface ClientMessage {
   }
 
   sealed interface Recipient {
-    /** Keeps its frames in order on a client's connection. Negative, unlike all other keys. */
+    /** Keeps its results in order on a client's connection. Negative, unlike all other keys. */
     default long key() {
       return -1 - Integer.toUnsignedLong(hashCode());
     }

@@ -309,6 +309,20 @@ class ClientConnectionTest {
   }
 
   @Test
+  void messages_keep_their_order_across_names_and_only_other_requests_overtake_them() {
+    try (var connection = connection(1)) {
+      var a = new Line("a");
+      dials.get(0).onOpen(a);
+
+      var _ = call(connection, "name");
+      var _ = call(connection, "other-name-of-the-process");
+      var _ = connection.request(new Operation.Whereis(new ProcessName("name")), TIMEOUT, "");
+
+      assertThat(a.keys.get(0)).isEqualTo(a.keys.get(1)).isNotEqualTo(a.keys.get(2));
+    }
+  }
+
+  @Test
   void a_full_send_buffer_refuses_a_call_but_no_renewal() {
     try (var connection = connection(1)) {
       var a = new Line("a");
@@ -692,6 +706,7 @@ class ClientConnectionTest {
     private final NodeId node;
     private final List<Long> requests = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
+    private final List<Long> keys = new ArrayList<>();
     private boolean isFull;
 
     Line(String name) {
@@ -706,6 +721,12 @@ class ClientConnectionTest {
     @Override
     public Sent send(ByteString payload) {
       return isFull ? new Sent.Overloaded(1) : sendVital(payload);
+    }
+
+    @Override
+    public Sent send(ByteString payload, long key) {
+      keys.add(key);
+      return send(payload);
     }
 
     @Override
