@@ -54,6 +54,12 @@ class ArchiveNoticesIT {
       if (file.startsWith("registry-") || file.matches("proto-\\d.*")) {
         continue;
       }
+      if (file.equals("commands.aot.jar")) {
+        assertThat(archive.home().resolve("THIRD-PARTY.txt"))
+            .content()
+            .contains(file + " is a modified copy of picocli");
+        continue;
+      }
       var listed = libraries.stream().filter(it -> file.startsWith(it.name + "-" + it.version));
       Library library = listed.findAny().orElseThrow(() -> new AssertionError("unlisted: " + file));
       try (var zip = new ZipFile(jar.toFile())) {
