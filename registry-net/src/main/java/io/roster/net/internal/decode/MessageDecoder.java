@@ -64,7 +64,7 @@ public final class MessageDecoder {
     return system.extension(MessageDecoder.class, () -> new MessageDecoder(system));
   }
 
-  /** Call it before others listen to the links, so that they hear of an end after the signals. */
+  /** Call it before adding other link listeners, so that "link down" follows the last signals. */
   public void follow(Transport transport) {
     // The transport forgets the version of a closing link before its last frames have arrived.
     Map<NodeId, Integer> versions = new ConcurrentHashMap<>();

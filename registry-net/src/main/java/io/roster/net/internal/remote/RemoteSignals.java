@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * Sends signals to other nodes and delivers theirs. Thread-safe and non-blocking.
  *
  * <p>The sender's serial selects the lane, so its signals to one node stay in order. Messages can
- * be refused. A reply waits while the budget has room; otherwise its caller is told that the call
- * has run. Other signals are small and always have room, because links, monitors and calls depend
- * on them. {@code NoConnection} fires before any signal of the next link.
+ * be refused. A reply waits while the budget has room; otherwise the call fails, although it has
+ * run. Other signals are small and always have room, because links, monitors and calls depend on
+ * them. {@code NoConnection} fires before any signal of the next link.
  */
 public final class RemoteSignals implements RemoteRouter {
 
