@@ -188,8 +188,23 @@ record Supervision(
     return reason.isPresent() ? exited(child.pid().orElseThrow(), reason.get()) : Optional.empty();
   }
 
+  /**
+   * Starts a child with its supervisor, and returns its failure. A standby child does not ask for a
+   * name that is known on another node, because its siblings would wait for each refusal.
+   */
+  Optional<ExitReason> startFirst(Child child, boolean replaces) {
+    if (child.policy().standsBy()) {
+      Optional<Pid> holder = child.name().holder(self.system());
+      if (holder.isPresent() && !holder.get().node().equals(self.pid().node())) {
+        standBy(child, holder);
+        return Optional.empty();
+      }
+    }
+    return startInOrder(child, replaces);
+  }
+
   /** Starts a child whose later siblings wait for it. Returns its failure. */
-  Optional<ExitReason> startInOrder(Child child, boolean replaces) {
+  private Optional<ExitReason> startInOrder(Child child, boolean replaces) {
     StartResult<?> result = startNow(child, replaces);
     if (yieldName(child, result)) {
       return Optional.empty();

@@ -54,7 +54,7 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
     for (ChildSpec spec : specs) {
       var child = new Child(spec);
       state.children().add(child);
-      Optional<ExitReason> failure = state.startInOrder(child, isRestart);
+      Optional<ExitReason> failure = state.startFirst(child, isRestart);
       if (failure.isPresent()) {
         state.stopper().stopSequentially();
         return Init.stop(

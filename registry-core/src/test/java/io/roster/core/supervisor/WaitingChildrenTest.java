@@ -57,6 +57,7 @@ class WaitingChildrenTest {
     final AtomicInteger refusals = new AtomicInteger();
     final AtomicInteger listeners = new AtomicInteger();
     volatile String refusedPrefix = "";
+    volatile Optional<Pid> remoteHolder = Optional.empty();
 
     @Override
     public Registration register(ProcessName name, Pid pid) {
@@ -74,7 +75,7 @@ class WaitingChildrenTest {
 
     @Override
     public Optional<Pid> whereis(ProcessName name) {
-      return system.whereis(name);
+      return remoteHolder.or(() -> system.whereis(name));
     }
 
     @Override
@@ -188,15 +189,32 @@ class WaitingChildrenTest {
   }
 
   @Test
+  void a_supervisor_does_not_ask_for_a_name_that_it_sees_on_another_node() {
+    refusing.remoteHolder = Optional.of(new Pid(new NodeId(new NodeName("b"), 1), 1));
+    var child =
+        ChildSpec.task("room", ProcessContext::receive)
+            .named(new Via(refusing, name(0)))
+            .standingBy();
+
+    var rooms = system.start(Supervisor.of(RestartStrategy.ONE_FOR_ONE, List.of(child)));
+
+    assertThat(rooms.pid()).isPresent();
+    assertThat(refusing.refusals).hasValue(0);
+    assertThat(refusing.listeners).hasValue(1);
+  }
+
+  @Test
   void the_waits_end_with_a_killed_supervisor() {
     refusing.refusedPrefix = "room/1";
     holdAll(refusing);
     startChildren(refusing);
     assertThat(refusing.listeners).hasValue(CHILDREN - 11);
     assertThat(ticks).hasSize(1);
+    Runnable tick = ticks.getFirst(); // the kill of a running process sets a timer too
 
     system.exit(supervisor.pid().orElseThrow(), ExitReason.killed());
 
-    LocalNode.eventually("none is left", () -> refusing.listeners.get() == 0 && ticks.isEmpty());
+    LocalNode.eventually(
+        "none is left", () -> refusing.listeners.get() == 0 && !ticks.contains(tick));
   }
 }
