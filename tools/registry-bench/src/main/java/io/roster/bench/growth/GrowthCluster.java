@@ -8,6 +8,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.config.NodeOptions;
+import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.worker.RosterModule;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -41,6 +42,7 @@ final class GrowthCluster {
   final List<RosterNode> nodes = new ArrayList<>();
   final RosterClient client;
   final Path folder;
+  final String storeUrl;
 
   private final String adminToken = UUID.randomUUID().toString();
   private final String httpToken;
@@ -59,6 +61,12 @@ final class GrowthCluster {
     Path tokens = folder.resolve("http-tokens.jsonl");
     var rights = List.of("--verbs=call,cast,find,watch,register,lock", "--prefix=*", "--message=*");
     httpToken = run(List.of("token", "bench", "--file=" + tokens), rights).strip();
+    storeUrl =
+        switch (store) {
+          case NONE, MEMORY -> "memory";
+          case SQLITE -> "jdbc:sqlite:" + folder.resolve("workers.db");
+          case POSTGRES -> LocalPostgres.start().url();
+        };
     for (String name : NAMES) {
       var options =
           NodeOptions.loopback(name)
@@ -66,12 +74,7 @@ final class GrowthCluster {
               .withAdminToken(adminToken)
               .withHttp(InetAddress.getLoopbackAddress(), 0, tokens)
               .withDataDirectory(folder.resolve(name));
-      options =
-          switch (store) {
-            case NONE -> options;
-            case MEMORY -> options.withStore("memory");
-            case SQLITE -> options.withStore(sqliteUrl());
-          };
+      options = store == Store.NONE ? options : options.withStore(storeUrl);
       if (!nodes.isEmpty()) {
         options = options.seeds(text(nodes.getFirst().gossipAddress()));
       }
@@ -83,10 +86,6 @@ final class GrowthCluster {
       GrowthTrial.await(() -> node.nodes().list().size() == NAMES.length - 1);
     }
     client = connect();
-  }
-
-  String sqliteUrl() {
-    return "jdbc:sqlite:" + folder.resolve("workers.db");
   }
 
   String linkAddress() {

@@ -77,7 +77,7 @@ final class GrowthRun {
       int size = Math.ceilDiv(section.size() * settings.percent(), 100);
       var smalls = new LinkedHashMap<Row, Spent>();
       for (Row row : section.rows()) {
-        if (isWanted.test(row.title())) {
+        if (isWanted.test(row.title()) && (mode == Mode.VOTERS || !row.needsVoters())) {
           ask(mode, section, row, size, /* warmsUp= */ true)
               .ifPresent(small -> smalls.put(row, small));
         }

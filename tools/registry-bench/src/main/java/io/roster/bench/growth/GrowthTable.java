@@ -1,5 +1,6 @@
 package io.roster.bench.growth;
 
+import io.roster.testkit.postgres.LocalPostgres;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,10 +20,12 @@ final class GrowthTable {
     LeaseRows.addTo(table);
     SpringRows.addTo(table);
     MessagingRows.addTo(table);
-    table.store = Store.MEMORY;
-    WorkerRows.addTo(table);
-    table.store = Store.SQLITE;
-    WorkerRows.addTo(table);
+    for (Store store : List.of(Store.MEMORY, Store.SQLITE, Store.POSTGRES)) {
+      table.store = store;
+      if (store != Store.POSTGRES || LocalPostgres.missing().isEmpty()) {
+        WorkerRows.addTo(table);
+      }
+    }
     return List.copyOf(table.sections);
   }
 
@@ -38,7 +41,12 @@ final class GrowthTable {
 
   /** {@code given} prepares what all the rows need, once for each size. It is not measured. */
   void section(String title, int size, Work given) {
-    String where = store == Store.SQLITE ? " in SQLite" : "";
+    String where =
+        switch (store) {
+          case NONE, MEMORY -> "";
+          case SQLITE -> " in SQLite";
+          case POSTGRES -> " in PostgreSQL";
+        };
     sections.add(new Section(title + where, size, store, given, new ArrayList<>()));
   }
 
@@ -47,15 +55,24 @@ final class GrowthTable {
    * steps in proportion to the size: if a step's cost grows with the size, the growth is then 100.
    */
   void row(String title, Work work) {
+    add(title, work, /* needsVoters= */ false);
+  }
+
+  void rowWithVoters(String title, Work work) {
+    add(title, work, /* needsVoters= */ true);
+  }
+
+  private void add(String title, Work work, boolean needsVoters) {
     Section section = sections.getLast();
-    section.rows().add(new Row(section.title() + ": " + title, work));
+    section.rows().add(new Row(section.title() + ": " + title, work, needsVoters));
   }
 
   /** A cluster without a store has no workers, whose upkeep would add to the other rows. */
   enum Store {
     NONE,
     MEMORY,
-    SQLITE
+    SQLITE,
+    POSTGRES
   }
 
   /** Throws if the result is wrong. */
@@ -63,7 +80,7 @@ final class GrowthTable {
     void run(GrowthTrial trial) throws Exception;
   }
 
-  record Row(String title, Work work) {}
+  record Row(String title, Work work, boolean needsVoters) {}
 
   record Section(String title, int size, Store store, Work given, List<Row> rows) {}
 }

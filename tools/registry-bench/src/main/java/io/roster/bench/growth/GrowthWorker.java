@@ -19,6 +19,7 @@ record GrowthWorker(WorkerContext context)
   static final WorkerType<Count, Message, String> TYPE =
       WorkerType.perId("counter", GrowthWorker.class, GrowthWorker::new)
           .withExactlyOnce()
+          .withRetries(1, Duration.ofMillis(1))
           .withTags(_ -> List.of(TAG))
           .withTopics(count -> count.topic().stream().toList())
           .withView(Count.class, count -> count);
@@ -38,6 +39,10 @@ record GrowthWorker(WorkerContext context)
   record Tick() implements Message {}
 
   record SendTicks(List<String> ids) implements Message {}
+
+  record SendPoison(List<String> ids) implements Message {}
+
+  record Poison() implements Message {}
 
   record Schedule(String key, Duration delay, ReplyTo<Integer> reply) implements Message {}
 
@@ -67,6 +72,8 @@ record GrowthWorker(WorkerContext context)
       }
       case Tick() -> value++;
       case SendTicks(var ids) -> ids.forEach(id -> context.send(TYPE, id, new Tick()));
+      case SendPoison(var ids) -> ids.forEach(id -> context.send(TYPE, id, new Poison()));
+      case Poison() -> throw new IllegalStateException("meant to become a dead letter");
       case Schedule(var key, var delay, var reply) -> {
         context.schedule(key, delay, new Tick());
         reply.reply(value);

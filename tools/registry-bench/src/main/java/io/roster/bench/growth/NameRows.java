@@ -19,7 +19,11 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.net.client.ClusterRegistry;
 import io.roster.net.client.LiveNames;
+import io.roster.node.cli.Main;
+import io.roster.node.cli.RosterCommand;
 import io.roster.node.names.NameEvent;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -197,6 +201,16 @@ final class NameRows {
                           .call(BenchServer.Get::new, PATIENCE)
                           .orElseThrow());
                 }));
+    table.rowWithVoters(
+        "consistent lookups of a client",
+        t ->
+            each(
+                t.given().oneIn(4),
+                name ->
+                    expect(
+                        true,
+                        t.client.lookupConsistent(name, PATIENCE).orElseThrow().isPresent())));
+    table.rowWithVoters("consistent HTTP lookups", t -> lookUpOverHttp(t, "?consistent=true"));
     table.row(
         "client follows",
         t -> {
@@ -204,18 +218,7 @@ final class NameRows {
           expect(true, copy.awaitCurrent(PATIENCE));
           expect(t.size, copy.entries().size());
         });
-    table.row(
-        "HTTP lookups",
-        t ->
-            each(
-                t.given().oneIn(20),
-                name ->
-                    expect(
-                        name,
-                        t.cluster
-                            .http("GET", "names/" + escape(name), "")
-                            .get("name")
-                            .getAsString())));
+    table.row("HTTP lookups", t -> lookUpOverHttp(t, ""));
     table.row(
         "HTTP pages",
         t -> {
@@ -267,6 +270,13 @@ final class NameRows {
     table.row(
         "roster names",
         t -> expect(t.size, linesWith(t.given().prefix, t.cluster.command("names"))));
+    table.row("roster watch", NameRows::watchUntilAllArePrinted);
+    table.row(
+        "roster register",
+        t ->
+            GrowthCluster.run(
+                List.of("register", "--connect=" + t.cluster.linkAddress(), t.names.getFirst()),
+                List.of("--", "true")));
     table.row("roster ps", t -> expect(false, t.cluster.command("ps").isEmpty()));
     table.row(
         "roster whereis, members",
@@ -282,6 +292,33 @@ final class NameRows {
                 linesWith(
                     "replicas equal",
                     t.cluster.command("doctor", "--with=" + t.cluster.adminAddress(1)))));
+  }
+
+  private static void lookUpOverHttp(GrowthTrial t, String query) throws InterruptedException {
+    each(
+        t.given().oneIn(20),
+        name -> {
+          var entry = t.cluster.http("GET", "names/" + escape(name) + query, "");
+          expect(name, entry.get("name").getAsString());
+        });
+  }
+
+  /** The command ends when its output is closed, as behind {@code head}. */
+  private static void watchUntilAllArePrinted(GrowthTrial t) {
+    var head =
+        new PrintWriter(Writer.nullWriter()) {
+          private int lines;
+
+          @Override
+          public void println() {
+            if (++lines == t.size) {
+              setError();
+            }
+          }
+        };
+    String address = "--connect=" + t.cluster.linkAddress();
+    var err = new PrintWriter(Writer.nullWriter());
+    expect(RosterCommand.OK, Main.run(head, err, "watch", address, t.given().prefix));
   }
 
   static int linesWith(String text, String output) {

@@ -26,22 +26,41 @@ final class SpringRows {
     table.section("Spring", 300);
     table.row("instances of one service come and go", t -> discover(t, _ -> "one"));
     table.row("services come and go", t -> discover(t, i -> "service-" + i));
+    table.section("Spring", 300, t -> t.register(instanceNames(t, i -> "service-" + i)));
+    table.row("start, register itself, look up each service", SpringRows::startAndLookUp);
   }
 
-  private static void discover(GrowthTrial t, IntFunction<String> serviceOf) throws Exception {
+  private static void startAndLookUp(GrowthTrial t) throws Exception {
+    var discovery =
+        start(t, "roster.cloud.port=80", "roster.cloud.host=own", "spring.application.name=own");
+    await(() -> discovery.getInstances("own").size() == 1);
+    for (int i = 0; i < t.size; i++) {
+      expect(1, discovery.getInstances("service-" + i).size());
+    }
+  }
+
+  private static List<String> instanceNames(GrowthTrial t, IntFunction<String> serviceOf) {
+    return IntStream.range(0, t.size)
+        .mapToObj(i -> "services/" + serviceOf.apply(i) + "/" + t.text(20) + ":" + i)
+        .toList();
+  }
+
+  private static DiscoveryClient start(GrowthTrial t, String... properties) {
     var context =
         new SpringApplicationBuilder(Application.class)
             .bannerMode(Banner.Mode.OFF)
             .registerShutdownHook(false)
             .web(WebApplicationType.NONE)
+            .properties(properties)
             .run(
                 "--roster.cloud.enabled=true",
                 "--roster.client.addresses=" + t.cluster.linkAddress());
-    DiscoveryClient discovery = t.keep(context).getBean(DiscoveryClient.class);
-    List<String> names =
-        IntStream.range(0, t.size)
-            .mapToObj(i -> "services/" + serviceOf.apply(i) + "/" + t.text(20) + ":" + i)
-            .toList();
+    return t.keep(context).getBean(DiscoveryClient.class);
+  }
+
+  private static void discover(GrowthTrial t, IntFunction<String> serviceOf) throws Exception {
+    DiscoveryClient discovery = start(t);
+    List<String> names = instanceNames(t, serviceOf);
     IntSupplier instances =
         () ->
             discovery.getServices().stream()

@@ -13,6 +13,7 @@ import io.roster.bench.growth.GrowthWorker.Add;
 import io.roster.bench.growth.GrowthWorker.Cancel;
 import io.roster.bench.growth.GrowthWorker.Message;
 import io.roster.bench.growth.GrowthWorker.Schedule;
+import io.roster.bench.growth.GrowthWorker.SendPoison;
 import io.roster.bench.growth.GrowthWorker.SendTicks;
 import io.roster.bench.growth.GrowthWorker.StartJob;
 import io.roster.bench.growth.GrowthWorker.Subscribe;
@@ -36,13 +37,15 @@ final class WorkerRows {
   static void addTo(GrowthTable table) {
     // First, because the store keeps a row for each deleted worker for a while.
     table.section("stored workers", 200, WorkerRows::create);
-    if (table.store() == GrowthTable.Store.SQLITE) {
+    if (table.store() != GrowthTable.Store.MEMORY) {
       table.row(
           "query the view",
           t -> {
-            try (var connection = DriverManager.getConnection(t.cluster.sqliteUrl());
+            try (var connection = DriverManager.getConnection(t.cluster.storeUrl);
                 var query = connection.createStatement();
-                var sum = query.executeQuery("SELECT sum(state ->> 'value') FROM roster_states")) {
+                var sum =
+                    query.executeQuery(
+                        "SELECT sum(CAST(state ->> 'value' AS int)) FROM roster_states")) {
               expect(t.size, sum.next() ? sum.getInt(1) : 0);
             }
           });
@@ -192,6 +195,17 @@ final class WorkerRows {
           t.keep(() -> await(() -> t.cluster.adminRows("/workers", "job.tick/") == 0));
         });
 
+    table.section("dead letters", 30, WorkerRows::poison);
+    table.row(
+        "pages of /dead-letters",
+        t -> expect(t.size, t.cluster.adminRows("/dead-letters", t.given().prefix)));
+    table.row(
+        "retry all",
+        t -> {
+          expect((long) t.size, t.b.fleet().retryDeadLetters(TYPE));
+          awaitDeadLetters(t.given());
+        });
+
     table.section("declared workers", 100, WorkerRows::declare);
     table.row(
         "pages of /workers",
@@ -232,6 +246,19 @@ final class WorkerRows {
   private static void create(GrowthTrial t) throws InterruptedException {
     deleteLater(t, t.names);
     each(t.names, id -> expect(1, add(t.a, id, 1)));
+  }
+
+  private static void poison(GrowthTrial t) throws Exception {
+    deleteLater(t, t.names);
+    t.keep(() -> t.a.fleet().discardDeadLetters(TYPE));
+    t.a.worker(TYPE, t.names.getFirst()).cast(new SendPoison(t.names), PATIENCE).orElseThrow();
+    awaitDeadLetters(t);
+  }
+
+  private static void awaitDeadLetters(GrowthTrial t) throws Exception {
+    var poll = Poll.everyMillis(500);
+    expect(
+        true, poll.until(PATIENCE, () -> t.cluster.adminRows("/dead-letters", t.prefix) == t.size));
   }
 
   private static void declare(GrowthTrial t) throws InterruptedException {

@@ -24,8 +24,8 @@ class GrowthCommandIT {
     int code = run("--size=1 --millis=0 --limit=300 --json");
 
     assertThat(code).as(err::toString).isEqualTo(RosterCommand.OK);
-    int rows = GrowthTable.SECTIONS.stream().mapToInt(section -> section.rows().size()).sum();
-    assertThat(printed("rows")).hasSize(2 * rows);
+    var rows = GrowthTable.SECTIONS.stream().flatMap(section -> section.rows().stream());
+    assertThat(printed("rows")).hasSize(rows.mapToInt(row -> row.needsVoters() ? 1 : 2).sum());
   }
 
   /** The rows repeat for longer than their limit. */
