@@ -49,6 +49,8 @@ public record ChurnDrill(Duration duration, int voters) {
   private ChurnVerdict churn(StressCluster cluster, RosterClient lasting, Consumer<String> progress)
       throws InterruptedException {
     var samples = new ArrayList<ChurnVerdict.Sample>();
+    progress.accept(
+        "churning; a sample follows every %d s".formatted(duration.toSeconds() / SAMPLES));
     var pace = RateLimiter.create(ROUNDS_PER_SECOND);
     long start = System.nanoTime();
     int rounds = 0;

@@ -10,6 +10,8 @@ import io.roster.core.signal.ExitReason;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Every process and worker of these drills. Its state counts its replies. */
 public final class StressServer implements GenServer<Integer, StressServer.Message> {
@@ -18,6 +20,9 @@ public final class StressServer implements GenServer<Integer, StressServer.Messa
           .withExactlyOnce(Duration.ofSeconds(10))
           .withIdleTimeout(Duration.ofSeconds(2))
           .withExpiry(Duration.ofSeconds(10));
+
+  /** Building a text for each process would keep the processors from the bystander's process. */
+  private static final Map<Integer, String> TEXTS = new ConcurrentHashMap<>();
 
   /** What the drills send. */
   public sealed interface Message {}
@@ -48,8 +53,8 @@ public final class StressServer implements GenServer<Integer, StressServer.Messa
         take.reply().reply(true);
       }
       case Stop(int chars) -> {
-        return Next.stop(
-            chars == 0 ? ExitReason.normal() : new ExitReason.Shutdown("x".repeat(chars)), replies);
+        String text = TEXTS.computeIfAbsent(chars, "x"::repeat);
+        return Next.stop(chars == 0 ? ExitReason.normal() : new ExitReason.Shutdown(text), replies);
       }
     }
     return Next.proceed(replies + 1);
