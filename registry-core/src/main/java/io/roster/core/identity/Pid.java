@@ -28,7 +28,10 @@ public record Pid(NodeId node, long serial) implements Destination, Comparable<P
     return ORDER.compare(this, other);
   }
 
-  /** Omits the node name for speed: most tables hold pids of one node. */
+  /**
+   * Omits the node name for speed: most tables hold pids of one node. The hashes are consecutive,
+   * so a miss in a large {@code Set.copyOf} can scan the whole set. Use a {@code HashSet} there.
+   */
   @Override
   public int hashCode() {
     return 31 * Long.hashCode(node.incarnation()) + Long.hashCode(serial);

@@ -1,5 +1,6 @@
 package io.roster.node.raftregistry.internal;
 
+import com.google.common.collect.ImmutableSet;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -203,7 +204,7 @@ final class ShownNames {
   }
 
   void showLeases() {
-    Set<Pid> hidden = Set.copyOf(hiddenLeases);
+    Set<Pid> hidden = ImmutableSet.copyOf(hiddenLeases);
     hiddenLeases.clear();
     hidden.forEach(it -> table.setLeaseHidden(it, false));
     parts

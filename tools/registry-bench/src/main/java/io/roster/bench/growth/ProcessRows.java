@@ -6,6 +6,7 @@ import static io.roster.bench.growth.GrowthTrial.awaitEach;
 import static io.roster.bench.growth.GrowthTrial.expect;
 import static io.roster.bench.growth.GrowthTrial.expectA;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Streams;
 import io.roster.bench.BenchServer;
 import io.roster.bench.Harness;
@@ -267,7 +268,7 @@ final class ProcessRows {
         t.names.stream()
             .map(id -> child(id).named(new Via(registry, new ProcessName(id))).standingBy())
             .toList();
-    Set<Pid> former = Set.copyOf(owners);
+    Set<Pid> former = ImmutableSet.copyOf(owners);
     t.time(
         () -> {
           SupervisorRef supervisor =

@@ -1,6 +1,7 @@
 package io.roster.node.admin.internal.health;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -36,7 +37,7 @@ record OwnedNames(NodeServices services) {
         Waits.await(indexed, WAIT, Optional.<Stream<ProcessName>>empty())
             .map(names -> claimsTo(Stream.concat(names, ofWorkers(pids))))
             .orElseGet(services.names()::streamClaims);
-    Set<Pid> wanted = Set.copyOf(pids);
+    Set<Pid> wanted = ImmutableSet.copyOf(pids);
     ListMultimap<Pid, ProcessName> names = ArrayListMultimap.create(pids.size(), 1);
     claims
         .filter(it -> wanted.contains(it.owner()))
