@@ -353,11 +353,11 @@ public final class MemoryStore implements WorkerStore {
   }
 
   /**
-   * Asks each partition for twice its share of a page, and for more only if that is needed. A lost
-   * partition lists only what was written since the loss.
+   * Asks each partition for three times its share of a page, and for more only if that is needed. A
+   * lost partition lists only what was written since the loss.
    */
   private List<MemoryListed> list(MemoryCommand.Builder command, int limit) throws StoreException {
-    for (long share = Math.min(limit, 16 + 2L * limit / MemoryPartitions.COUNT); ; share *= 4) {
+    for (long share = Math.min(limit, 6 + 3L * limit / MemoryPartitions.COUNT); ; share *= 4) {
       var outcomes = census.call(Census.toAll(command.setNumber(share)));
       List<MemoryListed> page = merge(outcomes, command.getUntilMillis(), limit);
       long asked = share;
