@@ -156,6 +156,22 @@ class AdminServerIT {
   }
 
   @Test
+  void a_full_node_answers_its_monitoring_until_too_many_responses_are_unread() throws IOException {
+    for (int i = 0; i < 500; i++) {
+      metrics.registry().counter("orders", "shop", "number " + i).increment();
+    }
+    budget.setLimit(1 << 20);
+    budget.open("mailbox", () -> "flooded").add(3 << 20);
+
+    assertThat(get("/large/text")).contains(" 503 ");
+    assertThat(get("/health/ready")).contains("200 OK");
+    assertThat(get("/metrics")).contains("200 OK");
+
+    budget.named("http", "admin /metrics").add(2 << 20);
+    assertThat(get("/metrics")).contains(" 503 ");
+  }
+
+  @Test
   void metrics_are_prometheus_text() throws IOException {
     assertThat(get("/metrics"))
         .contains("200 OK", "text/plain; version=0.0.4")

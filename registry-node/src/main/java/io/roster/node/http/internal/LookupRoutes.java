@@ -2,14 +2,15 @@ package io.roster.node.http.internal;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
+import com.google.gson.stream.JsonWriter;
 import io.javalin.http.HandlerType;
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.budget.Backlog;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.http.internal.HttpFailure.Code;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.leases.internal.LeaseDirectory;
 import io.roster.node.leases.internal.NameDirectory;
+import java.io.CharArrayWriter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 record LookupRoutes(NameDirectory directory, LeaseDirectory leases) {
 
   private static final int PAGE_MAX = 1_000;
+
+  /** What the text of one part of a large group holds. */
+  private static final int PART_BYTES = 128 * PAGE_MAX;
 
   /** For a lease, {@code node} is its host. A holder outside the cluster has no node. */
   record Name(
@@ -92,24 +96,26 @@ record LookupRoutes(NameDirectory directory, LeaseDirectory leases) {
       request.respond(200, Map.of("members", Lists.transform(pids, Member::of)));
       return;
     }
-    Backlog backlog = request.backlogs().get();
-    long bytes = (long) Long.BYTES * pids.size();
-    if (!backlog.tryAdd(bytes)) {
-      throw Code.OVERLOADED.because("the node has no room for the list of members");
+    long heapBytes = (long) Long.BYTES * pids.size() + PART_BYTES;
+    ResponseBody.send(
+        request.context(), request.backlogs().get(), heapBytes, () -> writeInParts(request, pids));
+  }
+
+  private void writeInParts(PortRequest request, List<Pid> pids) throws IOException {
+    var text = new CharArrayWriter();
+    JsonWriter json = PortRequest.JSON.newJsonWriter(text);
+    json.beginObject().name("members").beginArray();
+    for (List<Pid> part : Lists.partition(pids, PAGE_MAX)) {
+      request.write(
+          directory.groups.inTurn(
+              () -> {
+                part.forEach(pid -> PortRequest.JSON.toJson(Member.of(pid), Member.class, json));
+                return text.toString();
+              }));
+      text.reset();
     }
-    try {
-      String before = "{\"members\":[";
-      for (List<Pid> part : Lists.partition(pids, PAGE_MAX)) {
-        String array =
-            directory.groups.inTurn(
-                () -> PortRequest.JSON.toJson(Lists.transform(part, Member::of)));
-        request.write(before + array.substring(1, array.length() - 1));
-        before = ",";
-      }
-      request.write("]}\n");
-    } finally {
-      backlog.release(bytes);
-    }
+    json.endArray().endObject();
+    request.write(text + "\n");
   }
 
   static String prefix(PortRequest request) {

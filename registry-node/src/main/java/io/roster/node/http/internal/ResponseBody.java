@@ -5,6 +5,7 @@ import io.javalin.http.HandlerType;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.node.http.internal.HttpFailure.Code;
 import java.io.IOException;
+import java.util.Set;
 
 /** A response of either port, which counts in the node's budget until the client has taken it. */
 public final class ResponseBody {
@@ -14,6 +15,13 @@ public final class ResponseBody {
    * renewals and health checks. Its connection takes about as much.
    */
   private static final int SMALL_BYTES = 32 << 10;
+
+  /** The admin port's routes that monitoring, {@code roster doctor} and the status page need. */
+  private static final Set<String> DIAGNOSTICS =
+      Set.of("/metrics", "/doctor", "/members", "/verdict", "/picture");
+
+  /** A diagnostic response is refused only while the earlier ones of its route hold this much. */
+  private static final int DIAGNOSTIC_BYTES = 1 << 20;
 
   /** The bytes, and the values that they were made from. */
   private static final int COPIES = 3;
@@ -37,7 +45,8 @@ public final class ResponseBody {
    */
   public static void send(Context context, Backlog backlog, long heapBytes, Write write)
       throws IOException {
-    if (heapBytes <= SMALL_BYTES) {
+    if (heapBytes <= SMALL_BYTES
+        || (DIAGNOSTICS.contains(context.path()) && backlog.bytes() < DIAGNOSTIC_BYTES)) {
       backlog.add(heapBytes);
     } else if (!backlog.tryAdd(heapBytes)) {
       throw isRead(context)
