@@ -84,7 +84,9 @@ import java.util.function.Supplier;
  * Builder#withoutRebalancing moves} from a node that has too many clients, which loses and reorders
  * nothing.
  *
- * <p>Messages from one thread to one process keep their order while the connection lasts.
+ * <p>Messages from one thread to one process keep their order while the connection lasts. But a
+ * message to a pid or another name does not wait for one to a worker, or to a name whose owner the
+ * node is still searching for.
  */
 public final class RosterClient implements Workers, ClusterRegistry, AutoCloseable {
   private static final int LONG_REPLY_BYTES = 32 << 10;

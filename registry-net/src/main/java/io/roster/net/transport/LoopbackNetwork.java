@@ -82,7 +82,11 @@ public final class LoopbackNetwork implements AutoCloseable {
     void down(NodeName name) {
       var peer = linked.remove(name);
       if (peer != null) {
-        inbox.execute(() -> listeners.forEach(listener -> listener.onDown(peer.self)));
+        inbox.execute(
+            () -> {
+              listeners.forEach(listener -> listener.beforeDown(peer.self).join());
+              listeners.forEach(listener -> listener.onDown(peer.self));
+            });
       }
     }
 

@@ -3,6 +3,7 @@ package io.roster.net.transport;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -79,7 +80,10 @@ public interface Transport {
     send.run();
   }
 
-  /** The protocol version negotiated with {@code peer}. By default, it runs the same code. */
+  /**
+   * The protocol version negotiated with {@code peer}, until its link is down. By default, it runs
+   * the same code.
+   */
   default int protocol(NodeName peer) {
     return Integer.MAX_VALUE;
   }
@@ -102,6 +106,11 @@ public interface Transport {
 
     /** Called before the link's first frame. */
     void onUp(NodeId peer);
+
+    /** Called after the link's last frame, on any thread. {@link #onDown} waits for the result. */
+    default CompletableFuture<?> beforeDown(NodeId peer) {
+      return CompletableFuture.completedFuture(true);
+    }
 
     /** Called after the link's last frame. */
     void onDown(NodeId peer);

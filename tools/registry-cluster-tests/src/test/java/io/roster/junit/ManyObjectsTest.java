@@ -11,9 +11,12 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
+import io.roster.net.internal.mail.MailMessage;
 import io.roster.node.RosterNode;
 import io.roster.worker.Worker;
+import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
@@ -46,6 +50,8 @@ class ManyObjectsTest {
   /** Holds up the decoding of the last record of a long list. */
   private static volatile CountDownLatch gate = new CountDownLatch(0);
 
+  private static final AtomicBoolean IS_AT_GATE = new AtomicBoolean();
+
   private static final Dot PLAIN = new Dot(false);
   private static final Dot LAST = new Dot(true);
 
@@ -53,6 +59,7 @@ class ManyObjectsTest {
     Dot {
       DECODED.incrementAndGet();
       if (isLast) {
+        IS_AT_GATE.set(true);
         Uninterruptibles.awaitUninterruptibly(gate);
       }
     }
@@ -173,6 +180,37 @@ class ManyObjectsTest {
     gate.countDown();
 
     assertThat(large.get()).isInstanceOf(CallResult.Replied.class);
+  }
+
+  @Test
+  void a_clients_message_to_a_pid_stays_behind_one_to_the_name() throws Exception {
+    gate = new CountDownLatch(1);
+    var large = draw(Path.CLIENT, 0, MANY, 0);
+    var byPid = ClientTarget.at(b.names().whereis("p0").orElseThrow());
+    var behind = clientOfB.<Dots>callAsync(byPid, reply -> new Draw(dots(1), 0, reply), LONG);
+
+    assertThat(draw(Path.CLIENT, 1, 2, 0).get()).isInstanceOf(CallResult.Replied.class);
+    gate.countDown();
+
+    assertThat(List.of(large.get(), behind.get())).allMatch(CallResult.Replied.class::isInstance);
+    assertThat(seen).containsExactly(2, MANY, 1);
+  }
+
+  @Test
+  @SuppressWarnings("unchecked") // a release is no message of the worker's type
+  void the_release_of_reliable_sends_is_not_refused_behind_a_long_decoding() throws Exception {
+    gate = new CountDownLatch(1);
+    IS_AT_GATE.set(false);
+    var _ = draw(Path.WORKER_OVER_LINK, 0, MANY, 0);
+    await().atMost(LONG).until(IS_AT_GATE::get);
+    budget.setLimit(64 << 10);
+    long dropped = budget.usage(0).dropped();
+
+    var worker = (WorkerRef<Object>) (WorkerRef<?>) a.worker(type, idsOnB.getFirst());
+    worker.cast(new MailMessage.Release(1, 1, 1, 0));
+
+    assertThat(draw(Path.WORKER_OVER_LINK, 0, 1, 0).get()).isInstanceOf(CallResult.Failed.class);
+    assertThat(budget.usage(0).dropped()).isEqualTo(dropped);
   }
 
   @Test

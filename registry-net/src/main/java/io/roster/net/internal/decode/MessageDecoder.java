@@ -1,9 +1,14 @@
 package io.roster.net.internal.decode;
 
 import com.google.common.primitives.Ints;
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Destination;
+import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.internal.DecodeMeter;
@@ -11,8 +16,7 @@ import io.roster.net.codec.internal.DecodeMeter.Decoding;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.ClusterFeature;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -49,12 +53,14 @@ public final class MessageDecoder {
     }
   }
 
+  private final ProcessSystem system;
   private final ByteBudget budget;
   private final SenderQueues queues;
   private final Backlog growing;
   private volatile Predicate<NodeId> namesPublishers = node -> true;
 
   private MessageDecoder(ProcessSystem system) {
+    this.system = system;
     budget = ByteBudget.of(system);
     queues = new SenderQueues(budget, "decoder@" + system.node().name());
     growing = budget.open("decoding", () -> "the objects of messages");
@@ -66,20 +72,39 @@ public final class MessageDecoder {
 
   /** Call it before adding other link listeners, so that "link down" follows the last signals. */
   public void follow(Transport transport) {
-    // The transport forgets the version of a closing link before its last frames have arrived.
-    Map<NodeId, Integer> versions = new ConcurrentHashMap<>();
     namesPublishers =
         node ->
             node.equals(transport.self())
-                || ClusterFeature.PUBLISHERS.isIn(
-                    versions.computeIfAbsent(node, it -> transport.protocol(it.name())));
+                || ClusterFeature.PUBLISHERS.isIn(transport.protocol(node.name()));
     transport.onLinks(
-        Transport.LinkListener.of(
-            node -> {},
-            node -> {
-              queues.finish(node);
-              versions.remove(node);
-            }));
+        new Transport.LinkListener() {
+          @Override
+          public void onUp(NodeId peer) {}
+
+          @Override
+          public CompletableFuture<?> beforeDown(NodeId peer) {
+            return queues.finish(peer);
+          }
+
+          @Override
+          public void onDown(NodeId peer) {
+            queues.drop(peer);
+          }
+        });
+  }
+
+  /**
+   * The {@link Source#receivers} of a signal to this node. The address counts besides its process,
+   * because that can change while a message waits.
+   */
+  public List<?> receiversAt(Destination to) {
+    return switch (to) {
+      case Pid pid -> List.of(pid, SignalGateway.of(system).latest(pid));
+      case Named named ->
+          List.of(
+              named, system.names().whereis(named.name()).<Object>map(pid -> pid).orElse(named));
+      case Alias alias -> List.of(alias);
+    };
   }
 
   /** Runs {@code then} now or on another thread, behind the earlier signals of the source. */
@@ -101,7 +126,7 @@ public final class MessageDecoder {
     }
   }
 
-  /** Like {@link #decode} for a signal without a message, which is never refused. */
+  /** Like {@link #decode} for a signal that is never refused. */
   public void inOrder(Source from, Runnable signal) {
     if (!queues.isEmpty() && queues.blocks(ordered(from))) {
       queues.add(ordered(from), hasTurn -> signal);

@@ -6,7 +6,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.log.Loggers;
-import io.roster.net.internal.Waits;
 import io.roster.net.internal.decode.MessageDecoder.Source;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -39,7 +38,7 @@ final class SenderQueues {
   private static final int TURN_ENTRIES_MAX = 1_024;
   private static final long IDLE_SECONDS = 5;
 
-  /** It delays the heartbeats of all links, and so is much shorter than their timeout. */
+  /** It delays the monitors of a lost node, and its next link. */
   private static final Duration FINISH_WAIT = Duration.ofSeconds(1);
 
   private static final Object ANY_RECEIVER = new Object();
@@ -146,16 +145,16 @@ final class SenderQueues {
     arrive.run();
   }
 
-  /**
-   * Waits a short time for the node's entries, and drops the rest, like signals that were still on
-   * their way. None is delivered after this.
-   */
-  void finish(NodeId node) {
+  /** Completes when the node's present entries are delivered, or after a short time. */
+  CompletableFuture<?> finish(NodeId node) {
     var done = new CompletableFuture<Boolean>();
     afterAll(node, () -> done.complete(true));
-    if (!Waits.await(done, FINISH_WAIT, false)) {
-      linesOf(node).forEach(Line::drop);
-    }
+    return done.completeOnTimeout(false, FINISH_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Drops the node's entries, like signals still on their way. None is delivered after this. */
+  void drop(NodeId node) {
+    linesOf(node).forEach(Line::drop);
   }
 
   private List<Line> linesOf(NodeId node) {
@@ -230,7 +229,7 @@ final class SenderQueues {
     synchronized void drop() {
       isDropped = true;
       while (removeFirst() != null) {
-        budget.countDropped();
+        budget.countDropped(); // not for the last one, which is that of finish
       }
     }
   }

@@ -167,7 +167,7 @@ final class ClientConversation {
         new Delivery(node, message, budget, traceparent, result -> respond(id, message, result));
     var expiry = node.system.timers().after(budget, delivery::cancel);
     pending.put(id, new Pending(delivery, expiry, charge));
-    delivery.start(order.add(message.to()));
+    delivery.start(order.add(message.to()), hashCode());
   }
 
   private long bytesToCharge(Operation.Deliver message) {

@@ -61,6 +61,9 @@ final class Delivery {
   /** Set by {@link #start}. */
   private volatile SendOrder<Recipient>.@Nullable Ticket ticket;
 
+  /** Tells the clients apart in the decoder. Set by {@link #start}. */
+  private volatile int client;
+
   /** Null if the message is sent to a pid. */
   private volatile @Nullable WorkerRoute route;
 
@@ -90,7 +93,8 @@ final class Delivery {
             : system.tracing().sending("forward " + message.type(), traceparent);
   }
 
-  void start(SendOrder<Recipient>.Ticket ticket) {
+  void start(SendOrder<Recipient>.Ticket ticket, int client) {
+    this.client = client;
     this.ticket = ticket;
     if (message.type().equals(Rpc.ALIAS)) {
       fail(new CallFailure.NotEncodable("only nodes can use rpc"));
@@ -168,9 +172,12 @@ final class Delivery {
       forward.accept(asEncoded);
       return;
     }
-    // The ticket keeps the order, so the source only lets the recipients take turns.
+    // The ticket keeps the order for one recipient, but a name and a pid can mean one process.
     node.decoder.decode(
-        new Source(system.node(), message.to().hashCode(), () -> List.of(this)),
+        new Source(
+            system.node(),
+            client,
+            () -> route == null ? node.decoder.receiversAt(to) : List.of(message.to())),
         size,
         () -> node.types.decodeFromClient(encoded, system),
         decoded -> {

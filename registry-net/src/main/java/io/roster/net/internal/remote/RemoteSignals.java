@@ -2,7 +2,6 @@ package io.roster.net.internal.remote;
 
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
-import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -252,11 +251,14 @@ public final class RemoteSignals implements RemoteRouter {
     switch (envelope.content()) {
       case Content.Body body -> {
         Destination to = destination(envelope);
+        // The deadline is set now, because the message may wait for its decoding.
+        var arrived =
+            Signal.Message.withBudget(body, body.budgetMillis()).withTrace(envelope.traceparent());
         decoder.decode(
             source,
             body.value().size(),
             () -> decode(to, body),
-            decoded -> onDecoded(from, to, body, envelope.traceparent(), decoded));
+            decoded -> onDecoded(from, to, body, arrived, decoded));
       }
       case Content.Plain(Signal.Down down) ->
           decoder.inOrder(source, () -> gateway.deliver(from, (Signal.Down) details.inbound(down)));
@@ -276,21 +278,11 @@ public final class RemoteSignals implements RemoteRouter {
     }
   }
 
-  /**
-   * All plain threads and clients of a node send as the process with the serial zero. The address
-   * counts besides its process, because that can change while a message waits.
-   */
+  /** All plain threads and clients of a node send as the process with the serial zero. */
   private List<?> sharedLaneReceivers(SignalEnvelope envelope) {
-    if (envelope.from() != 0 || envelope.to().isEmpty()) {
-      return List.of();
-    }
-    return switch (envelope.to().get()) {
-      case Pid pid -> List.of(pid, gateway.latest(pid));
-      case Named named ->
-          List.of(
-              named, system.names().whereis(named.name()).<Object>map(pid -> pid).orElse(named));
-      case Alias alias -> List.of(alias);
-    };
+    return envelope.from() != 0 || envelope.to().isEmpty()
+        ? List.of()
+        : decoder.receiversAt(envelope.to().get());
   }
 
   private void onRefusal(NodeId peer, Content.Refusal refusal) {
@@ -335,9 +327,9 @@ public final class RemoteSignals implements RemoteRouter {
   }
 
   private void onDecoded(
-      Pid from, Destination to, Content.Body body, String traceparent, Decoded decoded) {
+      Pid from, Destination to, Content.Body body, Signal.Message arrived, Decoded decoded) {
     switch (decoded) {
-      case Decoded.Message message -> onMessage(from, to, body, traceparent, message);
+      case Decoded.Message message -> onMessage(from, to, body, arrived, message);
       case Decoded.Invalid(String reason) ->
           refuse(from, to, body, new SendResult.NotEncodable(reason));
       case Decoded.NoRoom() -> onOverloaded(from, to, body, new SendResult.Overloaded(to, 0));
@@ -345,7 +337,11 @@ public final class RemoteSignals implements RemoteRouter {
   }
 
   private void onMessage(
-      Pid from, Destination to, Content.Body body, String traceparent, Decoded.Message message) {
+      Pid from,
+      Destination to,
+      Content.Body body,
+      Signal.Message arrived,
+      Decoded.Message message) {
     // The caller's monitor has the id of its reply alias.
     Ref monitor = body.replyTo().map(alias -> new Ref(alias.node(), alias.id())).orElse(null);
     if (body.monitor() == CallMonitor.BEGINS && monitor != null) {
@@ -353,11 +349,10 @@ public final class RemoteSignals implements RemoteRouter {
     } else if (body.monitor() == CallMonitor.ENDED && to instanceof Alias answered) {
       gateway.forgetMonitor(answered);
     }
-    var arrived =
-        Signal.Message.withBudget(message.value(), body.budgetMillis())
-            .withMonitor(monitor)
-            .withTrace(traceparent);
-    switch (gateway.deliver(from, to, arrived, message.heapBytes())) {
+    var signal =
+        new Signal.Message(
+            message.value(), arrived.deadlineNanos(), monitor, arrived.traceparent());
+    switch (gateway.deliver(from, to, signal, message.heapBytes())) {
       case SendResult.Delivered delivered -> {}
       // Dropped silently. A caller is notified by its monitor.
       case SendResult.NoSuchProcess noSuchProcess -> {}

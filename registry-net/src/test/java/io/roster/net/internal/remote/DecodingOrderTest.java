@@ -1,6 +1,7 @@
 package io.roster.net.internal.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Destination;
@@ -14,21 +15,13 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.transport.Feature;
-import io.roster.net.transport.Frame;
-import io.roster.net.transport.Lane;
 import io.roster.net.transport.LoopbackNetwork;
-import io.roster.net.transport.Sent;
-import io.roster.net.transport.Transport;
-import io.roster.net.wire.ClusterFeature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,7 +48,6 @@ class DecodingOrderTest {
   private final ProcessSystem here = ProcessSystem.builder(node("here")).build();
   private final ProcessSystem there = ProcessSystem.builder(node("there")).build();
   private final LoopbackNetwork network = new LoopbackNetwork();
-  private final AtomicInteger version = new AtomicInteger(ClusterFeature.NEWEST);
   private final BlockingQueue<Class<?>> seen = new LinkedBlockingQueue<>();
   private final RemoteSignals signals = connect(here);
 
@@ -73,15 +65,26 @@ class DecodingOrderTest {
   }
 
   @Test
-  void the_last_frames_of_a_closing_link_keep_their_order() throws Exception {
+  void the_wait_for_a_decoding_counts_against_the_deadline() throws Exception {
     var sender = new Pid(here.node(), 7);
     Pid receiver = receiver();
     sendHeavy(sender, receiver);
-
-    // A transport forgets the version of a link before its connections stop reading.
-    version.set(ClusterFeature.OLDEST);
+    var _ = signals.route(sender, receiver, Signal.Message.withBudget(1, 200));
+    await().until(Signal.Message.withBudget("later than the other", 202)::isExpired);
 
     assertStaysBehind(sender, receiver);
+  }
+
+  @Test
+  void a_link_goes_down_without_the_signals_whose_decoding_takes_too_long() {
+    var sender = new Pid(here.node(), 7);
+    Pid receiver = receiver();
+    sendHeavy(sender, receiver);
+    send(sender, receiver, "later");
+
+    network.cut(here.node().name(), there.node().name());
+
+    assertThat(ByteBudget.of(there).usage(0).dropped()).isEqualTo(2);
   }
 
   @Test
@@ -127,43 +130,11 @@ class DecodingOrderTest {
   }
 
   private RemoteSignals connect(ProcessSystem system) {
-    var links = new Versioned(network.join(system.node(), Runnable::run, _ -> false), version);
+    var links = network.join(system.node(), Runnable::run, _ -> false);
     return RemoteSignals.connect(system, ByteBudget.of(system), links, TYPES);
   }
 
   private static NodeId node(String name) {
     return new NodeId(new NodeName(name), 1);
-  }
-
-  private record Versioned(Transport links, AtomicInteger version) implements Transport {
-    @Override
-    public int protocol(NodeName peer) {
-      return version.get();
-    }
-
-    @Override
-    public NodeId self() {
-      return links.self();
-    }
-
-    @Override
-    public Set<NodeId> peers() {
-      return links.peers();
-    }
-
-    @Override
-    public Sent send(NodeName peer, Lane lane, Frame frame) {
-      return links.send(peer, lane, frame);
-    }
-
-    @Override
-    public void onFrames(Feature feature, FrameListener listener) {
-      links.onFrames(feature, listener);
-    }
-
-    @Override
-    public void onLinks(LinkListener listener) {
-      links.onLinks(listener);
-    }
   }
 }

@@ -55,7 +55,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   private enum Reading {
     WAITING,
     OPEN,
-    STOPPED
+    /** The frames that it has already read are still delivered. */
+    STOPPED,
+    ABORTED
   }
 
   final Channel channel;
@@ -183,8 +185,8 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     var stopped = new CompletableFuture<Boolean>();
     execute(
         () -> {
-          if (reading != Reading.STOPPED) {
-            reading = Reading.STOPPED;
+          if (reading == Reading.WAITING || reading == Reading.OPEN) {
+            reading = isAbort ? Reading.ABORTED : Reading.STOPPED;
             early.clear();
             closeReason = reason;
             if (isAbort) {
@@ -230,7 +232,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return hasActivity.getAndSet(false) || held.isHolding();
   }
 
-  /** Runs {@code action} once the peer has taken nothing for so many intervals of short room. */
+  /**
+   * Runs {@code action} once a client has taken nothing for so many intervals of short room. Not
+   * for links: a node may pause on purpose, and itself closes a link on which nothing arrives.
+   */
   void whenStalled(Duration interval, int intervals, Runnable action) {
     every(
         interval,
@@ -249,7 +254,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     long taken =
         writtenBytes.get()
             + (writing == null ? 0 : writing.currentProgress() - writing.totalPendingWriteBytes());
-    if (taken != polledBytes || buffer.bytes() == 0 || !isWriter) {
+    if (taken != polledBytes || buffer.bytes() == 0) {
       polledBytes = taken;
       hasRefused = false;
       return false;
@@ -430,7 +435,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
         switch (reading) {
           case WAITING -> early.add(data);
           case OPEN -> deliver(data);
-          case STOPPED -> {}
+          case STOPPED, ABORTED -> {}
         }
       }
       case Heartbeat() -> {
@@ -451,7 +456,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   private void deliver(Data data) {
     held.inOrder(
         () -> {
-          if (reading == Reading.OPEN) {
+          if (reading != Reading.ABORTED) {
             onData.accept(data);
           }
         });

@@ -8,7 +8,6 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Host;
 import io.roster.net.internal.EventLoopScheduler;
 import io.roster.net.options.LinkOptions;
-import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport.LinkListener;
 import io.roster.net.transport.internal.link.Link;
@@ -28,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,6 +45,10 @@ final class LinkHost {
   private static final long CLOSE_SECONDS = 5;
 
   final Map<NodeName, OpenLink> open = new ConcurrentHashMap<>();
+
+  /** Includes the closing links, which still deliver frames. */
+  final Map<NodeName, Integer> protocols = new ConcurrentHashMap<>();
+
   final Map<NodeName, LinkProblem> problems = new ConcurrentHashMap<>();
   final List<LinkListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -54,7 +58,6 @@ final class LinkHost {
   private final DefaultEventExecutor thread;
   private final NodeId self;
   private final Connector connector;
-  private final LinkTimes times;
   private final BiConsumer<NodeId, Data> receiver;
   private final Host<LinkInput, LinkEffect> host;
 
@@ -76,7 +79,6 @@ final class LinkHost {
     this.self = self;
     this.connector = connector;
     this.receiver = receiver;
-    times = options.times();
     var machine =
         new LinkMachine(self, options.limits().dataLanes(), options.times(), new SecureRandom());
     thread = new DefaultEventExecutor(Connector.threads("links", self.name().value()));
@@ -110,6 +112,7 @@ final class LinkHost {
       }
       case LinkEffect.Publish(var link, var connections, var relay) -> {
         var lanes = connections.stream().map(LinkHost::lane).toList();
+        protocols.put(link.peer().name(), lanes.get(0).protocol());
         open.put(link.peer().name(), new OpenLink(link, lanes, relay));
       }
       case LinkEffect.Up(var peer, var lanes) -> {
@@ -118,7 +121,10 @@ final class LinkHost {
       }
       case LinkEffect.Switch(var relayed, var direct) -> lane(relayed).switchTo(lane(direct));
       case LinkEffect.Close close -> close(close);
-      case LinkEffect.Down(var peer) -> notifyListeners(listener -> listener.onDown(peer));
+      case LinkEffect.Down(var peer) -> {
+        protocols.remove(peer.name());
+        notifyListeners(listener -> listener.onDown(peer));
+      }
       case LinkEffect.Heartbeat(var connections) -> {
         var silent = connections.stream().filter(each -> !lane(each).pollActivity()).toList();
         connections.forEach(each -> lane(each).sendHeartbeat());
@@ -152,20 +158,20 @@ final class LinkHost {
         data -> receiver.accept(peer, data),
         () -> {},
         reason -> send(new LinkInput.Broken(link, reason)));
-    lane.whenStalled(
-        times.heartbeat(),
-        times.missedHeartbeatsMax() + 1,
-        () -> send(new LinkInput.Broken(link, "the peer has stopped reading")));
   }
 
   private void close(LinkEffect.Close close) {
-    open.remove(close.link().peer().name());
-    var stopped =
-        close.connections().stream()
-            .map(connection -> lane(connection).stop(close.reason(), close.isAbort()))
-            .toArray(CompletableFuture<?>[]::new);
+    NodeId peer = close.link().peer();
+    open.remove(peer.name());
     var unused =
-        CompletableFuture.allOf(stopped).thenRun(() -> send(new LinkInput.Closed(close.link())));
+        allOf(close.connections(), it -> lane(it).stop(close.reason(), close.isAbort()))
+            .thenCompose(stopped -> allOf(listeners, it -> it.beforeDown(peer)))
+            .whenComplete((done, e) -> send(new LinkInput.Closed(close.link())));
+  }
+
+  private static <T> CompletableFuture<?> allOf(
+      List<T> all, Function<T, CompletableFuture<?>> start) {
+    return CompletableFuture.allOf(all.stream().map(start).toArray(CompletableFuture<?>[]::new));
   }
 
   private void notifyListeners(Consumer<LinkListener> event) {

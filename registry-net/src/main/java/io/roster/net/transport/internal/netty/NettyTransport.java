@@ -244,8 +244,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
 
   @Override
   public int protocol(NodeName peer) {
-    var open = links.open.get(peer);
-    return open == null ? ClusterFeature.OLDEST : open.lanes().get(0).protocol();
+    return links.protocols.getOrDefault(peer, ClusterFeature.OLDEST);
   }
 
   @Override

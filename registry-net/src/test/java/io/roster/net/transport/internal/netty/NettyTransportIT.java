@@ -15,6 +15,8 @@ import io.roster.net.transport.Transport;
 import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -297,6 +299,36 @@ class NettyTransportIT {
     } finally {
       resume.release(Integer.MAX_VALUE);
     }
+  }
+
+  @Test
+  void a_listener_that_delays_the_end_of_a_link_delays_no_other_link() throws Exception {
+    var a = start("a", 1);
+    var lost = linked(a, "b", 1);
+    var asked = new CountDownLatch(1);
+    var finished = new CompletableFuture<Boolean>();
+    a.transport.onLinks(
+        new Transport.LinkListener() {
+          @Override
+          public void onUp(NodeId peer) {}
+
+          @Override
+          public CompletableFuture<?> beforeDown(NodeId peer) {
+            asked.countDown();
+            return finished;
+          }
+
+          @Override
+          public void onDown(NodeId peer) {}
+        });
+
+    lost.close();
+    asked.await();
+    var _ = linked(a, "c", 1);
+
+    assertThat(a.events).isEmpty();
+    finished.complete(true);
+    assertThat(a.next()).isEqualTo("down b#1");
   }
 
   @Test

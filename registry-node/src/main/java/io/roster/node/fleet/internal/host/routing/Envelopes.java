@@ -244,13 +244,23 @@ public final class Envelopes {
     Contents contents = letter.contents();
     Optional<Alias> call =
         letter.call() == 0 ? Optional.empty() : Optional.of(new Alias(from, letter.call()));
+    var source =
+        new Source(from, ShardLinks.laneKey(letter.shard()), () -> List.of(letter.worker()));
+    // The deadline is set now, because the letter may wait for its decoding.
+    long deadline = Signal.Message.withBudget(NO_BODY, contents.budgetMillis()).deadlineNanos();
+    Object exempt = exemptBody(letter);
+    if (exempt != null) {
+      var body = new Decoded.Message(exempt, contents.value().size());
+      decoder.inOrder(source, () -> onLetter(from, letter, body, deadline));
+      return;
+    }
     decoder.decode(
-        new Source(from, ShardLinks.laneKey(letter.shard()), () -> List.of(letter.worker())),
+        source,
         contents.value().size(),
-        () -> letter.kind() == ShardEnvelope.Kind.MESSAGE ? decode(contents, call) : NO_BODY,
+        () -> decode(contents, call),
         decoded -> {
           switch (decoded) {
-            case Decoded.Message body -> onLetter(from, letter, body);
+            case Decoded.Message body -> onLetter(from, letter, body, deadline);
             case Decoded.Invalid(String reason) ->
                 refuse(from, letter, new CallFailure.NotEncodable(reason));
             case Decoded.NoRoom() -> refuse(from, letter, new CallFailure.Overloaded(null, 0));
@@ -258,17 +268,33 @@ public final class Envelopes {
         });
   }
 
+  /** Null unless it is a wake, a stop or a release, which need no room in the budget. */
+  private @Nullable Object exemptBody(Letter letter) {
+    Contents contents = letter.contents();
+    if (letter.kind() != ShardEnvelope.Kind.MESSAGE) {
+      return NO_BODY;
+    }
+    try {
+      return letter.call() == 0
+              && contents.type().equals(MailMessage.ALIAS)
+              && contents.value().size() < MessageDecoder.SHORT_BYTES
+              && decode(contents, Optional.empty()) instanceof MailMessage.Release release
+          ? release
+          : null;
+    } catch (CodecException e) {
+      return null; // the decoder reports it
+    }
+  }
+
   /** Runs {@code action} behind the letters and signals that have come on the lane of a shard. */
   public void inOrder(NodeId from, ShardId shard, Runnable action) {
     decoder.inOrder(new Source(from, ShardLinks.laneKey(shard)), action);
   }
 
-  private void onLetter(NodeId from, Letter letter, Decoded.Message body) {
-    Contents contents = letter.contents();
+  private void onLetter(NodeId from, Letter letter, Decoded.Message body, long deadlineNanos) {
+    Ref monitor = letter.call() == 0 ? null : new Ref(from, letter.call());
     var message =
-        Signal.Message.withBudget(body.value(), contents.budgetMillis())
-            .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
-            .withTrace(contents.traceparent());
+        new Signal.Message(body.value(), deadlineNanos, monitor, letter.contents().traceparent());
     if (!shards.offer(
         letter.shard(), letter.term(), new Incoming(from, letter, message, body.heapBytes()))) {
       giveBack(from, letter, letter.term(), false);
