@@ -177,6 +177,9 @@ public final class Main implements Runnable {
 
   /** Reading the annotations of all commands would take longer than most commands run. */
   private static Stream<AnnotatedElement> commandsFor(String[] args) {
+    if (args.length == 1 && List.of("--version", "-V").contains(args[0])) {
+      return Stream.empty();
+    }
     return commands()
         .filter(command -> args.length > 0 && nameOf(command).equals(args[0]))
         .findFirst()
